@@ -94,6 +94,12 @@ row_lines() { # row
       lines "${with}from the start until all members are healthy, s" "$1" seconds 1 costs
       lines "the same: CPU time, s" "$1" cpu-seconds 1
       ;;
+    roll)
+      lines "${with}a rolling restart under $n puts/s: p99, ms" "$1" p99 0
+      lines "the same: puts that fail" "$1" failed 0
+      lines "the same: until a member is ready, s" "$1" seconds 1
+      lines "the same: its CPU time until \`/livez\` answers, s" "$1" cpu-seconds 2
+      ;;
     kube)
       lines "${with}kube-apiserver on one new member, $n ConfigMaps of 4 KiB by 8 clients: per s" "$1" rate 0
       lines "the same: the store's CPU time, s" "$1" cpu-seconds 1

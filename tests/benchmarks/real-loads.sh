@@ -24,6 +24,7 @@
 #     listflood:C      the same beside C lists of 20 MB at a time
 #                      With pool- before these three, the greedy client has 100 connections, or C if that is fewer.
 #     start            from the start of a new cluster until all members are healthy
+#     roll:R           R puts per second at random times, while the members restart one after the other
 #     kill, silent     the first put after SIGKILL or SIGSTOP of the leader
 #     stop             the longest pause of puts at SIGTERM of the leader
 #     idle             processor time without requests
@@ -33,6 +34,7 @@
 #   ROUNDS           the order of the servers is balanced after two rounds for each server (5)
 #   DURATION         of a row with clients (6)
 #   RANDOM_DURATION  of a row with random times (12)
+#   ROLL_INTERVAL    between the restarts of the row roll; each member must be ready in that time (10)
 #   IDLE             of the row idle (8)
 #   WARMUP           of each cluster, once (65)
 #   WARMUP_LOADS     the loads that share this time (see below)
@@ -66,6 +68,8 @@ MEMBERS=${MEMBERS:-3}
 . "$(dirname "$0")/loads.sh"
 # shellcheck source=tests/benchmarks/floods.sh
 . "$(dirname "$0")/floods.sh"
+# shellcheck source=tests/benchmarks/restarts.sh
+. "$(dirname "$0")/restarts.sh"
 # shellcheck source=tests/benchmarks/api-server.sh
 . "$(dirname "$0")/api-server.sh"
 # shellcheck source=tests/benchmarks/real-loads-table.sh
@@ -73,7 +77,7 @@ MEMBERS=${MEMBERS:-3}
 : "${SERVERS:=etcd rocksdb}" "${BASELINE:=}" "${TARGET:=all}" "${ROUNDS:=5}" "${TIMES:=2}" "${ROUND_TRIP:=20ms}"
 : "${ROWS:=random:250 cas:8 mix:16 put:100 put:1000 start tls-start tls-new-random:150 tls-new-large:1 tls-new-connect:1}"
 : "${WARMUP:=65}" "${WARMUP_LOADS:=put:1000 cas:100 mix:100 put:100 mix:8 put:8 random:1000}"
-: "${DURATION:=6}" "${RANDOM_DURATION:=12}" "${IDLE:=8}" "${REST:=30}" "${SETTLE:=5}" "${TABLE_ONLY:=}"
+: "${DURATION:=6}" "${RANDOM_DURATION:=12}" "${ROLL_INTERVAL:=10}" "${IDLE:=8}" "${REST:=30}" "${SETTLE:=5}" "${TABLE_ONLY:=}"
 : "${KEYS:=10000}" "${VALUE_SIZE:=256}" "${LARGE_SIZE:=307200}" "${BULK_KEYS:=1000000}" "${COMPRESSIBLE:=true}"
 : "${MIX:=--gets 9 --puts 1}" "${CAS:=--val-size 2048 --watchers 20 --ranges 10}" "${GET:=}"
 
@@ -86,7 +90,7 @@ proxy='' stage=''
 
 check_settings() {
   local name row
-  for name in DURATION RANDOM_DURATION IDLE WARMUP SETTLE REST; do
+  for name in DURATION RANDOM_DURATION ROLL_INTERVAL IDLE WARMUP SETTLE REST; do
     [[ ${!name} =~ ^([0-9]+(\.[0-9]+)?)s?$ ]] || refuse "$name must be seconds, such as 10 or 0.5, not '${!name}'"
     printf -v "$name" %s "${BASH_REMATCH[1]}"
   done
@@ -100,9 +104,9 @@ check_settings() {
   [[ $MEMBERS -gt 1 || $TARGET != follower ]] || refuse "TARGET=follower needs at least 2 MEMBERS"
   [[ $ROUND_TRIP =~ ^[0-9]+m?s$ ]] || refuse "ROUND_TRIP must be a time such as 20ms, not '$ROUND_TRIP'"
   for row in "${rows[@]}"; do
-    [[ ${row#tls-} =~ ^((new-|far-)?$load_pattern|$flood_pattern|kube:[1-9][0-9]*|start|kill|silent|stop|idle)$ ]] ||
+    [[ ${row#tls-} =~ ^((new-|far-)?$load_pattern|$flood_pattern|(kube|roll):[1-9][0-9]*|start|kill|silent|stop|idle)$ ]] ||
       refuse "ROWS has the unknown row '$row': the top of $0 lists the rows"
-    [[ $MEMBERS -ge 3 || ! $row =~ kill|silent|stop ]] || refuse "the row $row needs at least 3 MEMBERS"
+    [[ $MEMBERS -ge 3 || ! $row =~ roll|kill|silent|stop ]] || refuse "the row $row needs at least 3 MEMBERS"
     [[ -n $TABLE_ONLY || $row != *kube:* ]] || command -v "$KUBE_APISERVER" >/dev/null ||
       refuse "the row $row needs $KUBE_APISERVER: set KUBE_APISERVER, or leave the row out of ROWS"
   done
@@ -242,9 +246,10 @@ lose_leader() { # server row number
 # The generator's own warm-up for the rows on new members, on a cluster that is not measured.
 warm_generator() { # row...
   local row
-  [[ $* == *new-* ]] && start_cluster "${servers[0]}" || return 0
+  [[ $* =~ new-|roll ]] && start_cluster "${servers[0]}" || return 0
   for row in "$@"; do
     if [[ $row == *new-* ]]; then warm "${servers[0]}" "${row/random:*/random:3000}" "$DURATION"; fi
+    if [[ $row == *roll:* ]]; then warm "${servers[0]}" random:3000 "$DURATION"; fi
   done
   end_cluster "${servers[0]}"
 }
@@ -276,6 +281,7 @@ measure_new_cluster() { # server round row...
     if [[ $row == *new-* ]]; then measure_load "$server" "$row" "$round"; fi
   done
   for row in "$@"; do
+    if [[ $row == *roll:* ]]; then measure_roll "$server" "$row" "$round"; fi
     if [[ $row =~ kill|silent|stop ]]; then lose_leaders "$server" "$row" "$round"; fi
   done
   end_cluster "$server"
@@ -362,7 +368,7 @@ if [ -z "$TABLE_ONLY" ]; then
   for TLS in '' 1; do
     run_stage warm_rounds "$load_pattern|$flood_pattern|idle"
     run_stage far_rows far-
-    run_stage new_rounds 'start|new-|kill|silent|stop'
+    run_stage new_rounds 'start|new-|roll|kill|silent|stop'
     run_stage kube_rows kube
   done
   for server in "${servers[@]}"; do check_start_cache "$server"; done

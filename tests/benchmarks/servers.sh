@@ -11,6 +11,8 @@
 #   PORT           client port of every server's first member, the next one is its peer port (23790);
 #                  the other members' ports follow
 #   TLS            1 for mutual TLS with clients and between up to five members, 0 for none (0)
+#   CPUS           processors for each member, such as 0.5, as the limit of a container (no limit)
+#   CPU_CGROUP     for CPUS, the folder of a control group with the cpu controller. Each member gets a group in it.
 # shellcheck shell=bash
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -45,6 +47,10 @@ refuse() {
   say "$*"
   exit 2
 }
+
+CPUS=${CPUS:-} CPU_CGROUP=${CPU_CGROUP:-}
+[[ -z $CPUS || ($CPUS =~ ^[0-9]*\.?[0-9]+$ && -w $CPU_CGROUP/cgroup.procs) ]] ||
+  refuse "CPUS must be a number such as 0.5, and needs CPU_CGROUP: a control group that you may change"
 
 members() { seq "$MEMBERS"; }
 
@@ -85,6 +91,21 @@ certificates() {
   exit 1
 }
 
+# Moves the calling shell into a control group that has CPUS processors.
+limit_processors() { # member
+  local group quota
+  group=$CPU_CGROUP/benchmark-$(client_port "$1") quota=$(rounded "$(calculate "$CPUS * 100000")")
+  mkdir -p "$group"
+  if [ -f "$group/cpu.max" ]; then echo "$quota" >"$group/cpu.max"; else echo "$quota" >"$group/cpu.cfs_quota_us"; fi &&
+    echo "$BASHPID" >"$group/cgroup.procs"
+}
+
+# Replaces the calling shell with a member's command.
+become_member() { # member command...
+  [ -z "$CPUS" ] || limit_processors "$1" || exit
+  exec setsid "${@:2}"
+}
+
 # A member runs in a process group of its own, since a launcher may put a child in its place.
 launch() { # name member
   local command=SERVER_$1 options=OPTIONS_$1 m cluster=() secure=()
@@ -101,7 +122,7 @@ launch() { # name member
       --listen-metrics-urls "http://127.0.0.1:$(metrics_port "$2")")
   fi
   # shellcheck disable=SC2086  # the command is meant to be split into words
-  METASTORE_JAVA_OPTS="${METASTORE_JAVA_OPTS-} ${!options-}" setsid ${!command} --name "m$2" \
+  METASTORE_JAVA_OPTS="${METASTORE_JAVA_OPTS-} ${!options-}" become_member "$2" ${!command} --name "m$2" \
     --data-dir "$WORK/data-$1/m$2" \
     --listen-client-urls "$(endpoints "$2")" \
     --advertise-client-urls "$(endpoints "$2")" \
@@ -201,6 +222,7 @@ stop() { # signal
   for m in "${!groups[@]}"; do kill "-${1:-TERM}" -- "-${groups[$m]}" 2>/dev/null || true; done
   for m in "${!groups[@]}"; do
     while alive "$m"; do sleep 0.05; done
+    [ -z "$CPUS" ] || rmdir "$CPU_CGROUP/benchmark-$(client_port "$m")" || true
   done
   groups=()
 }
@@ -319,5 +341,5 @@ ratio_heads() { # head-of-the-labels column...
 }
 
 machine() {
-  echo "$(nproc) processors, $(uname -sr), $(stat -f -c %T "$WORK")"
+  echo "$(nproc) processors,${CPUS:+ $CPUS for each member,} $(uname -sr), $(stat -f -c %T "$WORK")"
 }

@@ -52,6 +52,11 @@ final class LoadOptions implements CheckedOptions {
               + " connection).")
   private boolean roundRobin;
 
+  @Option(
+      names = "--skip-lost",
+      description = "With --arrivals or --round-robin, skip a connection while it is lost.")
+  private boolean skipLost;
+
   @Option(names = "--reconnect", description = "Open and close a connection for each request.")
   private boolean reconnect;
 
@@ -59,6 +64,11 @@ final class LoadOptions implements CheckedOptions {
   public void check(OptionChecks checks) {
     checks.between("--clients", clients, 1, CLIENTS_MAX);
     run.check(checks);
+    checks.allow(
+        !skipLost || ((arrivals != null || roundRobin) && !reconnect),
+        "--skip-lost",
+        true,
+        "needs --arrivals or --round-robin, and must not be given with --reconnect");
     if (arrivals != null) {
       checks.allow(rate.perSecond() < Limits.UNPACED, "--arrivals", arrivals, "needs --rate");
       checks.allow(clients == 1, "--clients", clients, "must not be given with --arrivals");
@@ -74,7 +84,8 @@ final class LoadOptions implements CheckedOptions {
   Loop loop(Workload workload, Limits limits, List<Connection> open) {
     List<? extends Requester> connections =
         reconnect ? open.stream().map(Connection::reconnecting).toList() : open;
-    Requester inTurns = Requester.inTurns(connections);
+    Requester inTurns =
+        skipLost ? Connection.inTurnsOfEstablished(open) : Requester.inTurns(connections);
     return arrivals == null
         ? new ClosedLoop(
             workload, limits, roundRobin ? List.of(inTurns) : connections, (int) clients)
@@ -108,6 +119,9 @@ final class LoadOptions implements CheckedOptions {
     }
     if (reconnect) {
       settings.put("reconnect", true);
+    }
+    if (skipLost) {
+      settings.put("skipLost", true);
     }
     rate.describe(settings);
   }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -183,6 +184,22 @@ public final class Connection implements Requester {
     String text =
         cause == null || cause.getMessage() == null ? status.getDescription() : cause.getMessage();
     return status.getCode() + (text == null ? "" : ": " + text.lines().findFirst().orElse(""));
+  }
+
+  /**
+   * Returns a requester that gives each request to the next connection that is established. A lost
+   * connection is made again after gRPC's usual pauses.
+   */
+  public static Requester inTurnsOfEstablished(List<Connection> connections) {
+    AtomicLong turn = new AtomicLong();
+    return (method, message, reply) -> {
+      List<Connection> established =
+          connections.stream()
+              .filter(each -> each.channel.getState(true) == ConnectivityState.READY)
+              .toList();
+      List<Connection> usable = established.isEmpty() ? connections : established;
+      usable.get(Math.floorMod(turn.getAndIncrement(), usable.size())).send(method, message, reply);
+    };
   }
 
   /** Returns a requester that opens another connection to the same server for each request. */

@@ -25,6 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -65,6 +67,7 @@ final class ServeCommand implements Callable<Integer> {
 
   private static final Logger LOG = LoggerFactory.getLogger(ServeCommand.class);
   private static final int FLAG_WIDTH = 40;
+  private static final Pattern HELP = Pattern.compile("help|(--help|-V*h).*");
 
   /** System property with which {@code bin/metastore} asks for the memory limit, not a server. */
   private static final String PRINT_MEMORY_LIMIT = "metastore.print-memory-limit";
@@ -109,6 +112,8 @@ final class ServeCommand implements Callable<Integer> {
             .versionHelp(true)
             .description("Print the versions.")
             .build());
+    // Only the help page needs the groups, and picocli takes long to make them.
+    boolean grouped = args.stream().anyMatch(HELP.asMatchPredicate());
     int order = 0;
     for (Setting.Group group : Setting.Group.values()) {
       ArgGroupSpec.Builder flags =
@@ -116,12 +121,15 @@ final class ServeCommand implements Callable<Integer> {
               .heading("%n" + group.title() + ":%n")
               .validate(false)
               .order(order++);
+      Consumer<OptionSpec> add = grouped ? flags::addArg : command.spec::addOption;
       for (Setting<?> setting : Settings.all()) {
         if (setting.group() == group) {
-          flags.addArg(SettingFlags.of(dialect.adapt(setting), order++));
+          add.accept(SettingFlags.of(dialect.adapt(setting), order++));
         }
       }
-      command.spec.addArgGroup(flags.build());
+      if (grouped) {
+        command.spec.addArgGroup(flags.build());
+      }
     }
     if (hasHiddenFlags(args, command.spec)) {
       hiddenFlags().forEach(command.spec::addOption);

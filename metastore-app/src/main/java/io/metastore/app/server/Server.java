@@ -23,7 +23,6 @@ import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
-import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -135,7 +134,7 @@ public final class Server implements AutoCloseable {
     try {
       audit = AuditWriter.open(config, registry);
       ProcessGauges process = new ProcessGauges(registry);
-      JvmMetrics.builder().register(registry);
+      ProcessGauges.registerJvm(registry);
       var monitor =
           new MemberMonitor(
               registry, certificates, new OwnActions(audit), config.service().log().slowRequests());

@@ -6,7 +6,7 @@
 # With several keys, a put has fewer events. So the puts can be frequent enough to stand out from the idle time.
 WATCHED_KEYS=10
 # Only the first replica's own time counts. The second compilers of the others would take both CPUs for minutes.
-LITTLE_COMPILING='-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:-AOTReplayTraining -Dmetastore.warm-up='
+LITTLE_COMPILING='-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:-AOTReplayTraining'
 
 replicas=0 leads='' leader_term='' leader_idle=0 reader_idle=0
 

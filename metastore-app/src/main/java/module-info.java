@@ -34,7 +34,7 @@ module io.metastore.app {
   requires io.prometheus.writer.text;
   requires java.management;
   requires java.naming;
-  requires jdk.jfr; // without it the JVM offers WarmUp no diagnostic commands
+  requires jdk.jfr; // without it the JVM offers no diagnostic commands through JMX
   requires jdk.management;
   requires jdk.naming.dns;
   requires jdk.net;

@@ -62,6 +62,26 @@ final class RealLoadsScriptIT {
   }
 
   @Test
+  void aRollingRestartIsMeasured() throws Exception {
+    Installed.require(ETCD, "etcd-server");
+    Command run =
+        script(
+            "SERVERS=etcd",
+            "SERVER_etcd=" + FAST_ETCD,
+            "PORT=" + firstOfConsecutivePorts(),
+            "ROUNDS=1",
+            "ROWS=roll:20",
+            "SETTLE=0",
+            "DURATION=0.2");
+
+    assertEquals(0, run.exitCode(), run::toString);
+    for (String row : List.of("20 puts/s: p99, ms", "a member is ready, s", "answers, s")) {
+      assertTrue(
+          Pattern.compile(row + " \\| etcd \\| [0-9]").matcher(run.output()).find(), run::toString);
+    }
+  }
+
+  @Test
   void aRowThatFailsIsNamedAndTheOthersAreMeasured() throws Exception {
     Installed.require(ETCD, "etcd-server");
     Command run =

@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 public final class ServerProcess implements AutoCloseable {
   /**
    * JVM options for a server that runs for seconds only. With the method profiles in the start
-   * cache it would compile far more than it needs, and wait for that. Its code cache has the size
-   * that it has with both compilers, because a small one causes collections.
+   * cache it would compile more than it needs, and an earlier release would wait for that. Its code
+   * cache has the size that it has with both compilers, because a small one causes collections.
    */
   public static final String JAVA_OPTIONS =
       ShortJvm.OPTIONS

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,6 +73,23 @@ final class RealLoadsTest {
       assertEquals(events, bench.field("events"));
       assertEquals(6, server.stored.size());
       assertTrue(server.stored.values().stream().allMatch(value -> value.size() == size));
+    }
+  }
+
+  @Test
+  void withSkipLostAServerThatStopsGetsNoFurtherRequests() throws Exception {
+    try (FakeKv stays = new FakeKv()) {
+      CompletableFuture<Bench> running;
+      try (FakeKv stops = new FakeKv()) {
+        String load = "put --total 400 --rate 400 --conns 2 --round-robin --skip-lost --endpoints ";
+        running = CompletableFuture.supplyAsync(() -> run(stays, load + stops.endpoint()));
+        while (stops.puts.get() == 0 && !running.isDone()) {
+          Thread.onSpinWait();
+        }
+      }
+      Bench bench = running.get();
+      // Without the option, every second request would fail.
+      assertTrue((Integer) bench.field("failed") < 40, bench.out());
     }
   }
 

@@ -40,7 +40,7 @@ final class ServerSuiteIT extends VertxSuite {
             .redirectErrorStream(true)
             .redirectOutput(Path.of("target/server.log").toFile());
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    builder.environment().put("METASTORE_JAVA_OPTS", ShortJvm.OPTIONS + " -Dmetastore.warm-up=");
+    builder.environment().put("METASTORE_JAVA_OPTS", ShortJvm.OPTIONS);
     server = builder.start();
     client = Metastore.connect(ENDPOINT);
     Await.answer("the server serves; see target/server.log", () -> client.get("/"));

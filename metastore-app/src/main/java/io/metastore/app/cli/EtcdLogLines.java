@@ -2,7 +2,6 @@ package io.metastore.app.cli;
 
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.Node;
-import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,9 +13,9 @@ final class EtcdLogLines {
 
   private EtcdLogLines() {}
 
-  /** Logs that a member has reached its peers and serves, as soon as it is ready and warm. */
-  static void whenReady(Node node, CompletableFuture<Void> warm) {
-    var unused = node.ready().runAfterBoth(warm, () -> ready(node));
+  /** Logs that a member has reached its peers and serves, as soon as it is ready. */
+  static void whenReady(Node node) {
+    var unused = node.ready().thenRun(() -> ready(node));
   }
 
   // Not at the first connection: scripts conclude from the line that the member was not removed.

@@ -72,6 +72,9 @@ final class ServeCommand implements Callable<Integer> {
   /** System property with which {@code bin/metastore} asks for the memory limit, not a server. */
   private static final String PRINT_MEMORY_LIMIT = "metastore.print-memory-limit";
 
+  /** System property in which {@code bin/metastore} names the folder of the start cache (ADR 8). */
+  private static final String START_CACHE = "metastore.warm-up";
+
   private final Dialect dialect;
   private final Map<String, String> environment;
   private final PrintStream out;
@@ -181,7 +184,7 @@ final class ServeCommand implements Callable<Integer> {
       throw new ConfigException(
           config.spelled("log-outputs") + ": cannot be written: " + e.getMessage());
     }
-    WarmUp warmUp = WarmUp.begin();
+    warnOfRejectedCache();
     if (!config.remarks().ignored().isEmpty()) {
       LOG.atInfo()
           .addKeyValue("flags", String.join(" ", config.remarks().ignored()))
@@ -195,41 +198,34 @@ final class ServeCommand implements Callable<Integer> {
       if (!EtcdTakeover.run(config, engine)) {
         warn(EtcdDataCheck.run(config));
       }
-      return serve(config, engine, notifier, warmUp);
+      return serve(config, engine, notifier);
     }
   }
 
-  private int serve(
-      ServerConfig config, StorageEngineProvider engine, ServiceNotifier notifier, WarmUp warmUp)
+  private int serve(ServerConfig config, StorageEngineProvider engine, ServiceNotifier notifier)
       throws InterruptedException {
     Optional<AutoCluster> automatic = config.membership().automatic();
     ProcessEnd end =
         new ProcessEnd(
             notifier::stopping, automatic.isPresent() ? AutoCluster.HANDOVER_MAX : Duration.ZERO);
     ServerConfig.Tls tls = config.service().tls();
-    boolean usesTls = tls.clients().tls().isPresent() || tls.peers().port().options().isPresent();
-    if (usesTls) {
+    if (tls.clients().tls().isPresent() || tls.peers().port().options().isPresent()) {
       NativeCrypto.install();
     }
     Server.NodeStarter nodes =
-        options -> {
-          // The node is first, so that it votes and replicates during the warm-up.
-          Node node = Node.startWith(options, automatic.orElse(null), config.engine().backups());
-          warmUp.initializeClasses(usesTls);
-          return node;
-        };
+        options -> Node.startWith(options, automatic.orElse(null), config.engine().backups());
     try {
-      ProcessEnd.Start start = () -> Server.start(config, engine, nodes, warmUp.finished());
+      ProcessEnd.Start start = () -> Server.start(config, engine, nodes);
       Server server = end.start(start);
-      notifier.listening(server.node(), warmUp.finished());
+      notifier.listening(server.node());
       Banner.print(config, out);
       if (dialect == Dialect.ETCD) {
-        EtcdLogLines.whenReady(server.node(), warmUp.finished());
+        EtcdLogLines.whenReady(server.node());
       }
-      warmUp.finish(server.terminated()::isDone);
+
       while (end.endsMisplaced(server)) {
         server = end.restart(server, start);
-        notifier.listening(server.node(), warmUp.finished());
+        notifier.listening(server.node());
       }
       return end.await(server);
     } catch (StartException e) {
@@ -243,6 +239,18 @@ final class ServeCommand implements Callable<Integer> {
         return 0;
       }
       throw e;
+    }
+  }
+
+  private static void warnOfRejectedCache() {
+    String folder = System.getProperty(START_CACHE, "");
+    // A JVM that rejects its cache shares no classes.
+    if (!folder.isEmpty() && !System.getProperty("java.vm.info", "").contains("sharing")) {
+      LOG.atWarn()
+          .addKeyValue("cache", folder)
+          .log(
+              "the start cache does not fit the jars or the JVM's options, so the first requests"
+                  + " are slow; if the jars or their times have changed, run bin/make-start-cache");
     }
   }
 

@@ -69,7 +69,6 @@ public final class HealthEndpoints {
   private final BooleanSupplier farBehind;
   private final BooleanSupplier catchingUp;
   private final Supplier<Optional<String>> diskTrouble;
-  private final CompletableFuture<Void> warm;
   private final BooleanSupplier serving;
   private final Consumer<Boolean> checked;
   private final ScopeTimer timer;
@@ -83,15 +82,13 @@ public final class HealthEndpoints {
    * @param farBehind true while this member is a replica that is far behind
    * @param catchingUp true while this member's reads may wait for entries that it has missed
    * @param diskTrouble what is wrong with a disk that stalls; empty if none does
-   * @param warm completes when the process has warmed up. Linearizable reads wait for it
    */
   public record MemberState(
       BooleanSupplier leaderKnown,
       BooleanSupplier learner,
       BooleanSupplier farBehind,
       BooleanSupplier catchingUp,
-      Supplier<Optional<String>> diskTrouble,
-      CompletableFuture<Void> warm) {}
+      Supplier<Optional<String>> diskTrouble) {}
 
   /**
    * Creates the endpoints of a node.
@@ -114,7 +111,6 @@ public final class HealthEndpoints {
     this.farBehind = member.farBehind();
     this.catchingUp = member.catchingUp();
     this.diskTrouble = member.diskTrouble();
-    this.warm = member.warm();
     this.serving = serving;
     this.checked = checked;
     this.timer = timer;
@@ -232,7 +228,7 @@ public final class HealthEndpoints {
         : read;
   }
 
-  /** Reads again on a member that catches up. The first read may have waited for the warm-up. */
+  /** Reads again on a member that catches up. The first read may have waited for a leader. */
   private CompletableFuture<Outcome> ifPrompt(Outcome first) {
     return first.passed() && catchingUp.getAsBoolean()
         ? timer.limit(
@@ -293,9 +289,8 @@ public final class HealthEndpoints {
   }
 
   private CompletableFuture<Outcome> read(String name, RangeRequest request) {
-    return (request.getSerializable()
-            ? store.range(request, timeout)
-            : warm.thenCompose(done -> store.range(request, timeout)))
+    return store
+        .range(request, timeout)
         .handle(
             (response, failure) ->
                 new Outcome(name, failure == null ? "" : FailureText.text(failure)));

@@ -107,15 +107,11 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
    * @param member has the registry for metrics, and the accounts of callers
    * @param process counts health checks
    * @param callTimes true to measure the time that calls take
-   * @param warm completes when the process has warmed up; checks of readiness wait for it
    * @param audit log of what the clients do
    */
   record Monitoring(
-      MemberMonitor member,
-      ProcessGauges process,
-      boolean callTimes,
-      CompletableFuture<Void> warm,
-      AuditLog audit) {
+      MemberMonitor member, ProcessGauges process, boolean callTimes, AuditLog audit) {
+
     PrometheusRegistry registry() {
       return member.registry();
     }
@@ -223,8 +219,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
   private static ConnectionSpreader reportingSpreader(
       Node node, AtomicBoolean serving, Monitoring monitoring) {
     PrometheusRegistry registry = monitoring.registry();
-    ConnectionSpreader spreader =
-        new ConnectionSpreader(node, () -> serving.get() && monitoring.warm().isDone(), registry);
+    ConnectionSpreader spreader = new ConnectionSpreader(node, serving::get, registry);
     node.report()
         .addDetails(() -> spreader.addTo(ReportFigures.of(registry, node.storeStatistics())));
     return spreader;
@@ -270,8 +265,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
                     : !node.isReplica() && node.consensus().learner(),
             node::isFarBehind,
             node::isCatchingUp,
-            node::diskTrouble,
-            monitoring.warm()),
+            node::diskTrouble),
         serving::get,
         monitoring.process()::healthChecked,
         timer,

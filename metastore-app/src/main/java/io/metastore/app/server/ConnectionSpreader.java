@@ -52,7 +52,7 @@ final class ConnectionSpreader {
   /**
    * Creates the spreader of a member, and registers its metrics.
    *
-   * @param serving false while the server warms up or stops
+   * @param serving false while the server stops
    */
   ConnectionSpreader(Node node, BooleanSupplier serving, PrometheusRegistry registry) {
     this.node = node;

@@ -24,7 +24,6 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /** Provider of the client port for a node that is embedded in another program. Thread-safe. */
 public final class EmbeddedFrontEnd implements FrontEndProvider {
@@ -101,11 +100,7 @@ public final class EmbeddedFrontEnd implements FrontEndProvider {
         node,
         new ClientFront.Addresses(addresses, PortAddresses.NONE, PortAddresses.NONE),
         new ClientFront.Monitoring(
-            monitor,
-            new ProcessGauges(monitor.registry()),
-            false,
-            CompletableFuture.completedFuture(null),
-            AuditLog.OFF),
+            monitor, new ProcessGauges(monitor.registry()), false, AuditLog.OFF),
         new ClientFront.Limits(
             electionTimeout,
             requestTimeout,

@@ -88,32 +88,9 @@ public final class Server implements AutoCloseable {
     return start(config, storage, nodes, ClientFront.DRAIN);
   }
 
-  /**
-   * Starts a server whose process warms up. The server answers calls at once, but reports that it
-   * is ready only when {@code warm} has completed. See the other method.
-   */
-  public static Server start(
-      ServerConfig config,
-      StorageEngineProvider storage,
-      NodeStarter nodes,
-      CompletableFuture<Void> warm)
-      throws StartException, InterruptedException {
-    return start(config, storage, nodes, ClientFront.DRAIN, warm);
-  }
-
   /** Starts a server that waits so long for running calls when it stops. See the other method. */
   static Server start(
       ServerConfig config, StorageEngineProvider storage, NodeStarter nodes, Duration drain)
-      throws StartException, InterruptedException {
-    return start(config, storage, nodes, drain, CompletableFuture.completedFuture(null));
-  }
-
-  private static Server start(
-      ServerConfig config,
-      StorageEngineProvider storage,
-      NodeStarter nodes,
-      Duration drain,
-      CompletableFuture<Void> warm)
       throws StartException, InterruptedException {
     ServerConfig.MemberSettings member = config.member();
     AddressCheck check = new AddressCheck();
@@ -152,11 +129,7 @@ public final class Server implements AutoCloseable {
                 node,
                 addresses,
                 new ClientFront.Monitoring(
-                    monitor,
-                    process,
-                    config.service().metrics() == MetricsDetail.EXTENSIVE,
-                    warm,
-                    audit),
+                    monitor, process, config.service().metrics() == MetricsDetail.EXTENSIVE, audit),
                 limits(config, drain),
                 config.service().auth());
         Server server = new Server(member.name(), node, frontEnd, audit);
@@ -164,7 +137,7 @@ public final class Server implements AutoCloseable {
         if (config.cluster().forceNew()) {
           audit.add(new AuditLine("ForceNewCluster", AuditLine.Outcome.OK));
         }
-        server.started(config, warm);
+        server.started(config);
         return server;
       } catch (StartException | InterruptedException | RuntimeException e) {
         node.close();
@@ -188,7 +161,7 @@ public final class Server implements AutoCloseable {
   }
 
   /** Logs the memory budget, that the ports are open, and later that the member is ready. */
-  private void started(ServerConfig config, CompletableFuture<Void> warm) {
+  private void started(ServerConfig config) {
     MemoryBudget memory = new MemoryBudget(node.memoryBytes());
     LogLine.info(LOG)
         .addKeyValue("name", name)
@@ -204,8 +177,7 @@ public final class Server implements AutoCloseable {
     var unused =
         ready
             .thenRun(() -> warnOfWebPages(config))
-            .runAfterBoth(
-                warm,
+            .thenRun(
                 () -> {
                   if (!closing.get()) {
                     log(config, "ready to serve client requests");

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -99,17 +98,11 @@ public final class ServiceNotifier implements AutoCloseable {
 
   /** Reports the state of a node from now on. Its ports for clients must be open. */
   public void listening(Node started) {
-    listening(started, CompletableFuture.completedFuture(null));
-  }
-
-  /** Like {@link #listening(Node)}, but the node is ready only when {@code warm} has completed. */
-  public void listening(Node started, CompletableFuture<Void> warm) {
     node = started;
     var unused =
         started
             .ready()
-            .runAfterBoth(
-                warm,
+            .thenRun(
                 () -> {
                   ready = true;
                   changes.release();
@@ -138,8 +131,7 @@ public final class ServiceNotifier implements AutoCloseable {
       notifications.ready(status(current));
     } else if (current.consensus().hasLeader()) {
       progressNanos = nowNanos;
-      boolean caughtUp = current.ready().isDone();
-      notifications.starting(caughtUp ? "warming up" : "catching up with the leader", true);
+      notifications.starting("catching up with the leader", true);
     } else {
       notifications.starting(
           "waiting for a majority of the members",

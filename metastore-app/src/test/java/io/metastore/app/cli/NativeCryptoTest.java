@@ -7,7 +7,9 @@ import java.security.Security;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Test without the library, which only the distribution has. {@code WarmUpIT} tests with it. */
+/**
+ * Test without the library, which only the distribution has. {@code StartCacheIT} tests with it.
+ */
 class NativeCryptoTest {
   @Test
   void withoutTheLibraryTheJdksProvidersRemain() {

@@ -209,26 +209,7 @@ final class CatchingUpTest {
   }
 
   @Test
-  void onlyChecksOfReadinessWaitForTheWarmUp() throws Exception {
-    CompletableFuture<Void> warm = new CompletableFuture<>();
-    try (ExecutorService probes = Executors.newCachedThreadPool();
-        TestServer server =
-            new TestServer((config, engine, nodes) -> Server.start(config, engine, nodes, warm))) {
-      var ready = probes.submit(() -> server.http("GET", "/readyz"));
-      var healthy = probes.submit(() -> server.http("GET", "/health"));
-      for (String path : List.of("/livez", "/health?serializable=true", "/metrics")) {
-        assertEquals(200, server.http("GET", path).status(), path);
-      }
-      assertEquals(200, server.http("POST", "/v3/maintenance/status").status());
-      assertFalse(ready.isDone() || healthy.isDone());
-      warm.complete(null);
-      assertEquals(200, ready.get().status());
-      assertEquals(200, healthy.get().status());
-    }
-  }
-
-  @Test
-  void readinessIsLoggedWhenTheNodeIsReadyAndWarm() throws Exception {
+  void readinessIsLoggedWhenTheNodeIsReady() throws Exception {
     Logger logger = (Logger) LoggerFactory.getLogger(Server.class);
     Level before = logger.getLevel();
     ListAppender<ILoggingEvent> events = new ListAppender<>();
@@ -238,19 +219,15 @@ final class CatchingUpTest {
     FakeNode node = new FakeNode();
     CompletableFuture<Void> caughtUp = new CompletableFuture<>();
     node.catchUpBy(caughtUp);
-    CompletableFuture<Void> warm = new CompletableFuture<>();
     try (Server server =
         Server.start(
             TestServer.config(FreePorts.next(), FreePorts.next()),
             new FakeEngine("fake"),
-            options -> node,
-            warm)) {
+            options -> node)) {
       assertFalse(server.addresses().isEmpty());
       String listening = "listening for clients, waiting for the cluster";
       assertEquals(List.of("memory limits", listening), messages(events));
       caughtUp.complete(null);
-      assertLinesMatch(List.of("memory limits", listening, "every web .*"), messages(events));
-      warm.complete(null);
       assertLinesMatch(
           List.of("memory limits", listening, "every web .*", "ready to serve client requests"),
           messages(events));

@@ -75,17 +75,6 @@ final class ServiceNotifierTest {
   }
 
   @Test
-  void readinessWaitsForTheWarmUp() throws Exception {
-    try (ServiceNotifier notifier = notifier(Duration.ZERO)) {
-      CompletableFuture<Void> warm = new CompletableFuture<>();
-      notifier.listening(node, warm);
-      assertEquals(EXTEND + "STATUS=warming up\n", report(notifier, 0));
-      warm.complete(null);
-      assertEquals("READY=1\nSTATUS=serving as leader\n", report(notifier, 1));
-    }
-  }
-
-  @Test
   void startWithoutALeaderIsNotExtendedForEver() throws Exception {
     try (ServiceNotifier notifier = notifier(Duration.ZERO)) {
       report(notifier, 10);

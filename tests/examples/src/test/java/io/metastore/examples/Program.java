@@ -37,8 +37,6 @@ final class Program {
     builder.environment().put("METASTORE_REQUEST_TIMEOUT", "60000");
     // For every JVM, also for those that a JVM starts.
     builder.environment().put("JDK_JAVA_OPTIONS", JAVA_OPTIONS);
-    // Servers that run for seconds need no warm-up.
-    builder.environment().put("METASTORE_JAVA_OPTS", "-Dmetastore.warm-up=");
     return builder;
   }
 

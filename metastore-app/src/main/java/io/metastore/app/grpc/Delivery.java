@@ -6,13 +6,16 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.memory.Reservation;
+import io.metastore.app.port.ClientLoop;
 import io.metastore.app.port.WriteQueueFlush;
 import io.metastore.core.reply.OpenResponse;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +29,7 @@ final class Delivery<R extends Message> {
   private final Deliveries all;
   private final Recipient recipient;
   private final Reservation unsent;
+  private final Executor sender;
   private final Semaphore signals = new Semaphore(0);
   // The writer of pending reads ended afterwards, and ended() does the reverse.
   private volatile @Nullable CompletableFuture<? extends OpenResponse<?>> pending;
@@ -37,6 +41,8 @@ final class Delivery<R extends Message> {
     this.all = all;
     this.recipient = recipient;
     this.unsent = all.reservation();
+    Supplier<Executor> senders = call.getAttributes().get(ClientLoop.REPLIES);
+    this.sender = senders == null ? Runnable::run : senders.get();
   }
 
   /** Returns an action whose response is cancelled or closed when the call ends. */
@@ -59,10 +65,13 @@ final class Delivery<R extends Message> {
     }
     response.onDrop(this::drop);
     if (response.isWhole()) {
-      method.counters().sent(response.size());
-      call.sendHeaders(new Metadata());
-      call.sendMessage(response.outline());
-      method.close(call, Status.OK);
+      sender.execute(
+          () -> {
+            method.counters().sent(response.size());
+            call.sendHeaders(new Metadata());
+            call.sendMessage(response.outline());
+            method.close(call, Status.OK);
+          });
     } else {
       all.fork(() -> transfer(response));
     }

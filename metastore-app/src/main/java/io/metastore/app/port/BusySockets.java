@@ -35,6 +35,10 @@ final class BusySockets {
     this.bytesRead = bytesRead;
   }
 
+  void add(Runnable work) {
+    waiting.add(work);
+  }
+
   boolean isEmpty() {
     return waiting.isEmpty();
   }

@@ -1,5 +1,6 @@
 package io.metastore.app.port;
 
+import io.grpc.Attributes;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
@@ -11,9 +12,16 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** Event loop for clients, whose rounds stay short under any load. Thread-safe. */
-final class ClientLoop extends SingleThreadIoEventLoop {
+public final class ClientLoop extends SingleThreadIoEventLoop {
+  /** Attribute that gives a starting call the executor for its reply. */
+  public static final Attributes.Key<Supplier<Executor>> REPLIES = Attributes.Key.create("replies");
+
+  /** Open calls of a connection up to which any thread sends their replies. */
+  private static final int DIRECT_CALLS_MAX = 256;
+
   /** Time for tasks in a round. By default Netty reads no socket for up to a second. */
   private static final long TASKS_MILLIS = 10;
 
@@ -45,6 +53,13 @@ final class ClientLoop extends SingleThreadIoEventLoop {
   /** Returns the handler that belongs next to the socket of a new connection. */
   ChannelHandler newWrites() {
     return busy.new Writes();
+  }
+
+  /**
+   * gRPC writes to a connection for as long as other threads add replies, so a flood's wait here.
+   */
+  Executor replies(int openCalls) {
+    return openCalls <= DIRECT_CALLS_MAX ? Runnable::run : reply -> execute(() -> busy.add(reply));
   }
 
   @Override

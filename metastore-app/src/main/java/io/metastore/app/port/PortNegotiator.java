@@ -184,11 +184,13 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
     }
 
     private Attributes.Builder attributes(ChannelHandlerContext ctx) {
+      ClientLoop loop = (ClientLoop) ctx.executor();
       Attributes.Builder attributes =
           Attributes.newBuilder()
               .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, ctx.channel().localAddress())
               .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, ctx.channel().remoteAddress())
               .set(Outlet.QUEUES, true)
+              .set(ClientLoop.REPLIES, () -> loop.replies(grpc.connection().numActiveStreams()))
               .set(WriteQueueFlush.KEY, WriteQueueFlush.of(grpc))
               .set(GrpcAttributes.ATTR_SECURITY_LEVEL, SecurityLevel.NONE);
       if (security != null) {

@@ -42,6 +42,9 @@ public final class StageQueue<T> {
   /** Bytes of a short batch for one sender, unless its one element is larger. */
   static final long SHORT_BYTES = 128 << 10;
 
+  /** Elements of a short batch for one sender. Small ones cost more than their bytes. */
+  static final int SHORT_COUNT = 128;
+
   /** A connection with no more waiting bytes needs a short wait rather than a high rate. */
   private static final long LIGHT_BYTES_MAX = 16 << 10;
 
@@ -187,13 +190,15 @@ public final class StageQueue<T> {
   private Batch<T> nextBatch() {
     List<T> elements = new ArrayList<>();
     Map<Object, Long> senders = new HashMap<>();
-    boolean shortened = shortBatches > 0 && waiting.queued().cost() > SHORT_BYTES;
+    Queued all = waiting.queued();
+    boolean shortened = shortBatches > 0 && (all.cost() > SHORT_BYTES || all.count() > SHORT_COUNT);
     long bytes = 0;
     while (!waiting.isEmpty() && elements.size() < COUNT_MAX) {
       Element<T> next = Objects.requireNonNull(waiting.peek()).item();
       // Small writes count by connection: short batches of them would lower the rate of a pool.
       Object sender = next.bytes() > LIGHT_BYTES_MAX ? next.flow().caller() : next.flow();
-      long own = shortened ? senders.merge(sender, next.bytes(), Long::sum) : 0;
+      long counted = Math.max(next.bytes(), SHORT_BYTES / SHORT_COUNT);
+      long own = shortened ? senders.merge(sender, counted, Long::sum) : 0;
       if (own > Math.max(SHORT_BYTES, next.bytes())
           || (!elements.isEmpty() && bytes + next.bytes() > BYTES_MAX)) {
         break;

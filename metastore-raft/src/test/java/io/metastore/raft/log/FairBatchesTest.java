@@ -56,6 +56,13 @@ final class FairBatchesTest {
   }
 
   @Test
+  void aShortBatchHasFewSmallElementsOfOneConnection() {
+    IntStream.range(0, 1000).forEach(i -> add("greedy", 0, 10));
+    add("quiet", 0, 1);
+    assertEquals(1 + StageQueue.SHORT_COUNT, take().size());
+  }
+
+  @Test
   void aFullQueueHasAQuarterMoreForOthers() {
     queue = new StageQueue<>(1000, size -> size, 100, () -> {});
     assertTrue(add("greedy", 0, 100));

@@ -6,21 +6,23 @@
 #   SERVER_previous="/opt/metastore-0.4.0/bin/metastore serve" tests/benchmarks/new-member.sh etcd previous rocksdb
 #
 # Settings from the environment, besides those of servers.sh:
-#   KEYS    keys with values of 10 kB (200000)
-#   RATE    puts per second meanwhile (200)
-#   ROUNDS  new members for each server (3)
-#   KEEP    1 to keep the filled stores for another run with the same WORK and PORT (0)
+#   KEYS          keys with values of 4 kB (500000)
+#   COMPRESSIBLE  true if the values compress to half, false if not at all (true)
+#   RATE          puts per second meanwhile (200)
+#   WARMUP        seconds of puts before the first round, because a leader has usually run for long (20)
+#   ROUNDS        new members for each server (3)
+#   KEEP          1 to keep the filled stores for another run with the same WORK and PORT (0)
 #
-# It needs curl, and has no TLS. KEYS=1000 ROUNDS=1 tries it.
+# It needs curl, and has no TLS. KEYS=1000 WARMUP=0 ROUNDS=1 tries it.
 set -euo pipefail
 MEMBERS=1 TLS=0
 # shellcheck source=tests/benchmarks/servers.sh
 . "$(dirname "$0")/servers.sh"
-KEYS=${KEYS:-200000} RATE=${RATE:-200} ROUNDS=${ROUNDS:-3}
-for setting in KEYS RATE ROUNDS; do
+KEYS=${KEYS:-500000} COMPRESSIBLE=${COMPRESSIBLE:-true} WARMUP=${WARMUP:-20} RATE=${RATE:-200} ROUNDS=${ROUNDS:-3}
+for setting in KEYS WARMUP RATE ROUNDS; do
   [[ ${!setting} =~ ^(0|[1-9][0-9]*)$ ]] || refuse "$setting must be a whole number"
 done
-export ETCD_QUOTA_BACKEND_BYTES=${ETCD_QUOTA_BACKEND_BYTES:-$((KEYS * 30000 + 2000000000))}
+export ETCD_QUOTA_BACKEND_BYTES=${ETCD_QUOTA_BACKEND_BYTES:-$((KEYS * 12000 + 2000000000))}
 [ $# -gt 0 ] || set -- etcd rocksdb
 for server in "$@"; do
   [[ -v SERVER_$server ]] || refuse "unknown server $server: set SERVER_$server to its command"
@@ -41,7 +43,7 @@ require_progress() { # server member deadline
     say "server $1 or its load makes no progress, see the logs in $WORK"
     exit 1
   fi
-  sleep 0.25
+  sleep 0.1
 }
 
 add_member() { # server round
@@ -67,17 +69,19 @@ add_member() { # server round
 
 : >"$figures"
 for server in "$@"; do
-  if [ ! -f "$WORK/data-$server/filled-$KEYS" ]; then
+  if [ ! -f "$WORK/data-$server/filled-$KEYS-$COMPRESSIBLE" ]; then
     start_empty "$server"
     # So many entries that etcd's log, too, loses its beginning.
-    bench txn --txn-ops 10 --txn-gets 0 --sequential-keys --key-space "$KEYS" --val-size 10000 \
-      --total $(((KEYS + 9) / 10)) --warmup 0s --give-up 60s --clients 10 >/dev/null
+    bench txn --txn-ops 10 --txn-gets 0 --sequential-keys --key-space "$KEYS" --val-size 4000 --compressible="$COMPRESSIBLE" \
+      --total $(((KEYS + 9) / 10)) --warmup 0s --give-up 60s --clients 50 >/dev/null
     stop
-    touch "$WORK/data-$server/filled-$KEYS"
+    touch "$WORK/data-$server/filled-$KEYS-$COMPRESSIBLE"
   fi
   start "$server"
+  [ "$WARMUP" = 0 ] ||
+    bench put --key-prefix steady/ --key-space 10000 --clients 4 --warmup 0s --duration "${WARMUP}s" >/dev/null
   warm=$(($(revision 1) + 3 * RATE)) end=$((SECONDS + START_SECONDS_MAX))
-  bench_in_background "$WORK/load-$server.log" put --key-prefix steady/ --arrivals random --rate "$RATE" --warmup 0s --duration 1h
+  bench_in_background "$WORK/load-$server.log" put --key-prefix steady/ --key-space 10000 --arrivals random --rate "$RATE" --warmup 0s --duration 1h
   load=$!
   until [ "$(revision 1)" -ge "$warm" ]; do require_progress "$server" 1 "$end"; done
   for round in $(seq "$ROUNDS"); do add_member "$server" "$round"; done
@@ -87,7 +91,7 @@ for server in "$@"; do
   [ "${KEEP:-0}" = 1 ] || rm -rf "$WORK/data-$server"
 done
 
-echo "A new member gets $(megabytes $((KEYS * 10000))) MB under $RATE puts/s; $(machine)."
+echo "A new member gets $(megabytes $((KEYS * 4000))) MB under $RATE puts/s; $(machine)."
 echo
 echo "| server | median, s | each round, s | ratio to $1 | puts/s meanwhile |"
 echo "|---|--:|--:|--:|--:|"

@@ -28,6 +28,8 @@ final class NewMemberScriptIT {
             Integer.toString(RealLoadsScriptIT.firstOfConsecutivePorts()),
             "KEYS",
             "100",
+            "WARMUP",
+            "1",
             "RATE",
             "20",
             "ROUNDS",

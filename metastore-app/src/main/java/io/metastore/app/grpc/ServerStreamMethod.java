@@ -131,8 +131,8 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
     if (audit != null) {
       audit.identified(caller);
     }
-    if (call.isCancelled()) {
-      return; // the client left while the call waited
+    if (call.isCancelled() || meter.hasLeft()) {
+      return; // either side has ended the call while it waited
     }
     Source<R> opened = opener.open(caller, meter, message);
     boolean late;

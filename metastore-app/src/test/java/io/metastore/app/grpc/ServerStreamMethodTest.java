@@ -1,6 +1,7 @@
 package io.metastore.app.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
@@ -54,8 +55,13 @@ final class ServerStreamMethodTest {
     final List<Object> received = new ArrayList<>();
     final Listener<SnapshotRequest> listener;
     boolean ready = true;
+    boolean opened;
 
     Stream() {
+      this(() -> {});
+    }
+
+    Stream(Runnable beforeHalfClose) {
       ServedMethod method =
           new ServedMethod(
               "test",
@@ -70,11 +76,15 @@ final class ServerStreamMethodTest {
                   method,
                   this,
                   new Metadata(),
-                  (caller, ticket, request) -> room -> read(),
+                  (caller, ticket, request) -> {
+                    opened = true;
+                    return room -> read();
+                  },
                   response -> isLast(),
                   streams)
               .start();
       listener.onMessage(SnapshotRequest.getDefaultInstance());
+      beforeHalfClose.run();
       listener.onHalfClose();
     }
 
@@ -127,6 +137,13 @@ final class ServerStreamMethodTest {
     stream.reads.getFirst().complete(LAST);
     assertEquals(1, stream.reads.size());
     assertEquals(List.of(LAST, Status.Code.OK), stream.received);
+  }
+
+  @Test
+  void aCallThatTheServerHasEndedIsNotExecuted() {
+    Stream stream = new Stream(streams::stop);
+    assertEquals(List.of(Status.Code.UNAVAILABLE), stream.received);
+    assertFalse(stream.opened);
   }
 
   @Test

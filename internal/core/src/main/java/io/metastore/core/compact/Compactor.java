@@ -74,7 +74,9 @@ public final class Compactor {
   private final Supplier<PublishedView> views;
   private final LongSupplier nanoTime;
   private final Predicate<ReadState> allowed;
-  private final CompactionHashes hashes;
+  private final LongSupplier storeBytes;
+  // Replaced with the store, whose contents may have been wrong.
+  private volatile CompactionHashes hashes;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition marked = lock.newCondition();
   private final Condition stepDue = lock.newCondition();
@@ -112,6 +114,7 @@ public final class Compactor {
       LongSupplier nanoTime,
       Predicate<ReadState> allowed,
       LongSupplier storeBytes) {
+    this.storeBytes = storeBytes;
     hashes = new CompactionHashes(storeBytes);
     this.allowed = allowed;
     this.views = views;
@@ -183,6 +186,7 @@ public final class Compactor {
     lock.lock();
     try {
       replacements++;
+      hashes = new CompactionHashes(storeBytes);
       written = state.revision();
       pace.caughtUp();
       mark = state.compactedRevision();
@@ -282,8 +286,9 @@ public final class Compactor {
         if (entries > 0) {
           removal.done(isAwaited(progress.done()));
         }
+        CompactionHashes kept = hashes; // before the view, which must not be of an older store
         try (PublishedView purged = views.get()) {
-          hashes.add(purged);
+          kept.add(purged);
         }
         completed(progress.done());
       }

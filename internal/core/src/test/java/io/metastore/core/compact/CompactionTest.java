@@ -307,6 +307,22 @@ final class CompactionTest {
   }
 
   @Test
+  void theHashesOfAReplacedStoreAreForgotten() {
+    putFour();
+    store.done(compaction(3));
+    Compactor compactor = new Compactor(store::view, System::nanoTime, state -> true, () -> 0);
+    try (PublishedView view = store.view()) {
+      compactor.hashes().add(view);
+    }
+    store.done(compaction(4));
+    try (PublishedView view = store.view()) {
+      assertEquals(3, compactor.hashes().kv(view, 3, () -> false).getCompactRevision());
+      compactor.storeReplaced(view.state());
+      assertThrows(MetastoreException.class, () -> compactor.hashes().kv(view, 3, () -> false));
+    }
+  }
+
+  @Test
   @DisplayName("84: clients get etcd's hash of an empty history, and members compare 0")
   void anEmptyHistoryHasEtcdsHashForClients() {
     try (StoreUnderTest empty = StoreUnderTest.open("memory", other);

@@ -30,6 +30,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -103,6 +104,31 @@ final class ServerTest {
       assertEquals(2, get(put).getHeader().getRevision());
       assertTrue(closing.join(DEADLINE));
       assertEquals(1, node.closes());
+    }
+  }
+
+  /** The event loop defers the replies to all calls after the first 256. */
+  @Test
+  void deferredRepliesAreSentBeforeThePortCloses() throws Exception {
+    try (TestServer server = patientServer()) {
+      var store = server.node().store();
+      store.hold();
+      var kv = KVGrpc.newFutureStub(server.channel());
+      var puts = Stream.generate(() -> kv.put(PUT)).limit(400).toList();
+      Await.until("all calls are held", () -> store.held() == puts.size());
+      Thread closing = TestThread.start(server.server()::close);
+      Await.until("connections are refused", () -> refusesConnections(server));
+      // One call keeps the connection open, so that no ping of the client meets a closed socket.
+      while (store.held() > 1) {
+        store.releaseFirst();
+      }
+      Await.until(
+          "one call is left", () -> puts.stream().filter(put -> !put.isDone()).count() <= 1);
+      store.release();
+      for (ListenableFuture<PutResponse> put : puts) {
+        assertTrue(get(put).hasHeader());
+      }
+      assertTrue(closing.join(DEADLINE));
     }
   }
 

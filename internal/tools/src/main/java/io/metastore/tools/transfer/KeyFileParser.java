@@ -213,6 +213,12 @@ final class KeyFileParser {
 
   private KeyFile.Entry entry(long line, Map<String, Token> fields, boolean ofEtcd) {
     boolean foreign = ofEtcd || !Collections.disjoint(fields.keySet(), OF_CONSUL);
+    // Consul always writes flags. Other files have a namespace too, but their values are text.
+    if (foreign && !ofEtcd && !fields.containsKey("flags")) {
+      throw text.mistake(
+          line,
+          "the entry has fields of Consul, but no flags: keep only key and value or value_base64");
+    }
     Token key = fields.get("key");
     Token value = fields.get("value");
     // etcd omits an empty value, and Consul's API writes null.

@@ -133,6 +133,7 @@ final class KeyFileTest {
         "# nothing|f:1: the file is empty",
         "- key: a;  value: 1;- key: b|f:3: the entry has no value",
         "- key: a;  vaule: 1|f:2: unknown field \"vaule\"",
+        "- key: a;  value: true;  namespace: prod|f:1: the entry has fields of Consul",
         "- key: a;  value_base64: '#'|f:2: is not Base64",
         "[;{\"key\":\"a\",\"value\":\"1\"},;{\"key\":|f:3: is not JSON",
         "{;\"a\":null}|f:2: null is not allowed",

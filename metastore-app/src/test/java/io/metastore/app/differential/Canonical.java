@@ -55,10 +55,7 @@ enum Canonical {
     if (!(request instanceof TxnRequest txn) || !KnownDifference.OLD_ETCD) {
       return refusal;
     }
-    return TxnOperations.refusalDependsOnOrder(txn, refusal)
-            || TxnOperations.lacksKeyOrLease(txn, refusal)
-        ? TxnOperations.BY_ANY
-        : refusal;
+    return TxnOperations.refusalDependsOnOrder(txn, refusal) ? TxnOperations.BY_ANY : refusal;
   }
 
   /** Returns a watch response without the parts that may differ. */

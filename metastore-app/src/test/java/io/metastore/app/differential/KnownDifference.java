@@ -29,7 +29,7 @@ enum KnownDifference {
   FIRST_REFUSAL("masked: 3.4.23 checks all puts before all ranges, since 3.5 each in its turn"),
 
   /** Put in a transaction whose key and lease are both missing. */
-  KEY_OR_LEASE("masked for 3.4.23, which names the key; 3.7 names the lease"),
+  KEY_OR_LEASE("3.4.23 may name the key where ours, like 3.7, names a lease that is missing"),
 
   /** Transaction that deletes a key by a range without an end, and puts it with ignore_value. */
   FATAL_TXN("not sent: etcd dies of it; ours refuses it, see TxnRefusalsTest"),
@@ -69,7 +69,7 @@ enum KnownDifference {
 
   /** HashKV at the revision of a compaction. */
   HASH_AT_MARK(
-      "not sent: 3.4.23 refuses it; since 3.5 the answer depends on the progress of the purge"),
+      "a hash of that revision, or compacted: 3.4.23 refuses it; since 3.5 it depends on the purge"),
 
   /** Distribution of events over responses, and the revision in their headers. */
   EVENT_BATCHES("not compared: as they come; that no revision is divided is checked"),

@@ -4,17 +4,20 @@ import com.google.protobuf.Message;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.HashKVRequest;
+import io.metastore.core.message.HashKVResponse;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseGrantResponse;
 import io.metastore.core.message.LeaseLeasesRequest;
 import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
+import io.metastore.core.message.LeaseTimeToLiveResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.WatchCancelRequest;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchProgressRequest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -60,9 +63,7 @@ final class Run {
       Message request = step.request(new RandomRequests.Revisions(first, head));
       requests.add(request);
       if (isRead(request)) {
-        if (!isHashAtMark(request)) {
-          reads.add(send(request));
-        }
+        reads.add(send(request));
         continue;
       }
       Optional<Difference> difference = readsDifference(program);
@@ -100,10 +101,38 @@ final class Run {
   }
 
   /** {@link KnownDifference#HASH_AT_MARK}. */
-  private boolean isHashAtMark(Message request) {
-    return request instanceof HashKVRequest hash
-        && hash.getRevision() > 0
-        && marks.contains(hash.getRevision());
+  private boolean isHashAtMark(Sent sent) {
+    if (!(sent.request() instanceof HashKVRequest request)
+        || request.getRevision() <= 0
+        || !marks.contains(request.getRevision())) {
+      return false;
+    }
+    long mark = request.getRevision();
+    if (sent.ours().join() instanceof Answer.Response(HashKVResponse hash)) {
+      return hash.getHashRevision() == mark
+          && hash.getCompactRevision() == mark
+          && (canonical == Canonical.OF_BOTH_PRODUCTS || refuses(sent.etcd(), ErrorCode.COMPACTED));
+    }
+    return mark < Collections.max(marks) && refuses(sent.ours(), ErrorCode.COMPACTED);
+  }
+
+  /** {@link KnownDifference#KEY_OR_LEASE}. */
+  private boolean lacksKeyAndLease(Sent sent) {
+    return KnownDifference.OLD_ETCD
+        && canonical == Canonical.OF_BOTH_PRODUCTS
+        && sent.request() instanceof TxnRequest txn
+        && refuses(sent.etcd(), ErrorCode.KEY_NOT_FOUND)
+        && refuses(sent.ours(), ErrorCode.LEASE_NOT_FOUND)
+        && TxnOperations.leasesOfUpdates(txn).anyMatch(this::isMissingInEtcd);
+  }
+
+  private boolean isMissingInEtcd(long lease) {
+    Answer answer = etcd.call(LeaseTimeToLiveRequest.newBuilder().setID(lease).build()).join();
+    return answer instanceof Answer.Response(LeaseTimeToLiveResponse rest) && rest.getTTL() == -1;
+  }
+
+  private static boolean refuses(CompletableFuture<Answer> answer, ErrorCode code) {
+    return answer.join() instanceof Answer.Refusal refusal && refusal.text().equals(code.text());
   }
 
   private Optional<Difference> readsDifference(Program program) {
@@ -205,7 +234,7 @@ final class Run {
     Answer given = canonical.of(sent.request(), ours.told(sent.request(), sent.ours().join()));
     reach.count(sent.request(), told);
     head = Math.max(head, told.revision());
-    return expected.equals(given)
+    return expected.equals(given) || isHashAtMark(sent) || lacksKeyAndLease(sent)
         ? Optional.empty()
         : Optional.of(new Apart(sent.request(), expected, given));
   }

@@ -58,11 +58,11 @@ final class TxnOperations {
         && all(txn).anyMatch(op -> needsKey(op.getRequestPut()));
   }
 
-  /** Returns true for {@link KnownDifference#KEY_OR_LEASE}. */
-  static boolean lacksKeyOrLease(TxnRequest txn, Answer.Refusal refusal) {
-    return refusal.text().endsWith(" not found")
-        && all(txn)
-            .map(RequestOp::getRequestPut)
-            .anyMatch(put -> needsKey(put) && put.getLease() != 0);
+  /** Returns the leases of the puts that need their key. */
+  static Stream<Long> leasesOfUpdates(TxnRequest txn) {
+    return all(txn)
+        .map(RequestOp::getRequestPut)
+        .filter(put -> needsKey(put) && put.getLease() != 0)
+        .map(PutRequest::getLease);
   }
 }

@@ -1,5 +1,6 @@
 package io.metastore.app;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
+import io.metastore.app.port.Http2Client;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.WatchResponse;
@@ -31,10 +33,14 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a member with few resources survives clients that use up as much as they can. */
 @Tag("loads")
 final class ExhaustionIT {
+  private static final String TREE = "/tree/?limit=1000";
+
   private static final int VALUE_BYTES = 1_000_000;
 
   /** First bytes of an HTTP/2 connection: the preface and empty settings. */
@@ -200,6 +206,55 @@ final class ExhaustionIT {
       }
       Await.until("there is room again", () -> isThere(other, "large"));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void answersOfBrowsingThatNobodyTakesAreLimited(boolean http2) throws Exception {
+    List<AutoCloseable> idle = new ArrayList<>();
+    try (ServerProcess server = startWithLittleMemory();
+        TestClient other = TestClient.of(server)) {
+      int port = server.clientPort();
+      // JSON has six bytes for a control character, so the kernel's buffers cannot take the answer.
+      for (int i = 0; i < 1000; i++) {
+        other.put(i + "\1".repeat(900), "");
+      }
+      int status = 200;
+      while (status == 200 && idle.size() < 20) {
+        status = http2 ? leaveStreamUnread(port, idle) : leaveUnread(port, idle);
+      }
+      assertEquals(429, status);
+      assertEquals(200, TestServer.http(port, "GET", "/metrics").status());
+      other.put("a", "1");
+      Await.until("browsing works beside the idle clients", () -> browses(port));
+      server.awaitLine("did not read the response in time");
+    } finally {
+      for (AutoCloseable client : idle) {
+        client.close();
+      }
+    }
+  }
+
+  /** Requests the tree, and reads only the status. */
+  private static int leaveUnread(int port, List<AutoCloseable> idle) throws IOException {
+    String request = "GET " + TREE + " HTTP/1.1\r\nhost: 127.0.0.1\r\n\r\n";
+    Socket socket = connected(port, request.getBytes(StandardCharsets.US_ASCII));
+    idle.add(socket);
+    socket.setSoTimeout(60_000);
+    socket.getInputStream().skipNBytes("HTTP/1.1 ".length());
+    return Integer.parseInt(
+        new String(socket.getInputStream().readNBytes(3), StandardCharsets.US_ASCII));
+  }
+
+  private static int leaveStreamUnread(int port, List<AutoCloseable> idle) throws IOException {
+    Http2Client client = Http2Client.connect(port);
+    idle.add(client);
+    client.window(0);
+    return client.get(TREE).status();
+  }
+
+  private static boolean browses(int port) {
+    return assertDoesNotThrow(() -> TestServer.http(port, "GET", TREE)).status() == 200;
   }
 
   private static boolean isThere(TestClient client, String key) {

@@ -8,7 +8,9 @@ import io.metastore.app.auth.CertificateUser;
 import io.metastore.core.fair.Flow;
 import io.metastore.tools.terminal.SafeText;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +48,14 @@ public record Account(CallOrigin origin, String user, String program) {
             Objects.hashCode(token)),
         Objects.requireNonNullElse(connection.get(CertificateUser.KEY), ""),
         Objects.requireNonNullElse(headers.get(USER_AGENT), ""));
+  }
+
+  /** Returns the account of a request over HTTP, whose missing headers are empty. */
+  public static Account of(SocketAddress connection, UnaryOperator<String> headers) {
+    return new Account(
+        new CallOrigin(connection, shortened(headers.apply(FORWARDED_FOR.name())), 0),
+        "",
+        headers.apply(USER_AGENT.name()));
   }
 
   private static String shortened(String name) {

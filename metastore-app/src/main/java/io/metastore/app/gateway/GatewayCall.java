@@ -161,6 +161,11 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
   }
 
   @Override
+  public boolean countsResponse() {
+    return true;
+  }
+
+  @Override
   public void ended(boolean complete) {
     if (complete && !refused) {
       service.onComplete();

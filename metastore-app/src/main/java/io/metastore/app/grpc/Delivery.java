@@ -40,7 +40,7 @@ final class Delivery<R extends Message> {
     this.call = call;
     this.all = all;
     this.recipient = recipient;
-    this.unsent = all.reservation();
+    this.unsent = all.unsent().reservation();
     Supplier<Executor> senders = call.getAttributes().get(ClientLoop.REPLIES);
     this.sender = senders == null ? Runnable::run : senders.get();
   }
@@ -73,7 +73,7 @@ final class Delivery<R extends Message> {
             method.close(call, Status.OK);
           });
     } else {
-      all.fork(() -> transfer(response));
+      all.transfers().fork("transfer", () -> transfer(response));
     }
   }
 
@@ -87,13 +87,13 @@ final class Delivery<R extends Message> {
       // A client would repeat an executed write. The memory of its request covers the reply.
       unsent.resize(bytes);
     } else if (!unsent.tryResize(bytes)) {
-      all.lacksMemory();
+      all.unsent().lacksMemory();
       method.close(call, Statuses.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS));
       return false;
     }
     if (unsent.bytes() > 0) {
       recipient.hold(unsent.bytes());
-      all.unread().add(recipient);
+      all.unsent().unread().add(recipient);
       if (ended) {
         ended();
       }
@@ -161,7 +161,7 @@ final class Delivery<R extends Message> {
     ended = true;
     signals.release();
     unsent.close();
-    all.unread().remove(recipient);
+    all.unsent().unread().remove(recipient);
     CompletableFuture<? extends OpenResponse<?>> response = pending;
     if (response != null && (response.isDone() || !response.cancel(false))) {
       var unused = response.thenAccept(OpenResponse::close);

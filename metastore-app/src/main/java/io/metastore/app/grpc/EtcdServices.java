@@ -19,6 +19,7 @@ import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.grpc.stub.MirrorGrpc;
 import io.metastore.app.grpc.stub.UpgradeGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
+import io.metastore.app.http.UnsentReplies;
 import io.metastore.app.metrics.CallMetrics;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.auth.Identity;
@@ -140,6 +141,11 @@ public final class EtcdServices implements AutoCloseable {
   /** Returns the limit for partly received requests, to be registered with the port. */
   public ServerStreamTracer.Factory incoming() {
     return incoming;
+  }
+
+  /** Returns the limit for unsent replies, which HTTP shares. */
+  public UnsentReplies unsentReplies() {
+    return methods.deliveries().unsent();
   }
 
   /** Returns the services, to be registered with the port. */

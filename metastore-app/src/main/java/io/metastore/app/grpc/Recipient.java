@@ -15,18 +15,13 @@ import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.reply.ReplyReader;
 import io.metastore.core.txn.Txns;
-import io.metastore.protocol.logging.LogLine;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Client of one call, as the taker of its responses. Thread-safe. */
 final class Recipient implements ReplyReader, SlowReaders.Unread {
-  private static final Logger LOG = LoggerFactory.getLogger(Recipient.class);
-
   /** The changes whose responses can be large enough to need memory of their own. */
   private static final Set<Class<?>> CHANGES =
       Set.of(
@@ -95,11 +90,7 @@ final class Recipient implements ReplyReader, SlowReaders.Unread {
   @Override
   public void drop() {
     if (outlet != null) {
-      LogLine.warn(LOG)
-          .addKeyValue("client", account.get())
-          .addKeyValue("method", method)
-          .log("call ended, because its client did not read the response in time");
-      outlet.abort(mayRepeat());
+      outlet.drop(account.get(), method, mayRepeat());
     }
   }
 }

@@ -137,7 +137,9 @@ final class Http2Request implements Responder {
     HttpCall.Client client = HttpCall.Client.of(ctx.channel());
     HttpExchange begun =
         new HttpExchange(
-            this, new HttpCall(head.method(), head.target(), head.headers(), content, client));
+            this,
+            new HttpCall(head.method(), head.target(), head.headers(), content, client),
+            owner.unsent());
     exchange = begun;
     return begun;
   }

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  * gRPC's own, and takes the streams whose content type is not that of gRPC. For a gRPC call it only
  * looks up one header, and allocates nothing.
  *
- * <p>With HTTP/1.1, the limit for connections also bounds the requests and the unsent responses.
- * Here one connection carries any number of both, so their memory is counted. At the limit a new
- * request is refused by a reset, which tells the client that it may repeat the request.
+ * <p>With HTTP/1.1, the limit for connections also bounds the number of requests and of unsent
+ * responses. Here one connection carries any number of both, so their memory is counted. At the
+ * limit a new request is refused by a reset, which tells the client that it may repeat the request.
  *
  * <p>The event loop owns all state.
  */
@@ -201,6 +201,7 @@ final class Http2Requests extends Http2FrameListenerDecorator {
   private void open(ChannelHandlerContext ctx, Http2Stream stream, Http2Head head, boolean whole) {
     long wanted = openBytes + REQUEST_BYTES + head.bytes();
     if (wanted > ASSURED_BYTES && !openMemory.tryResize(wanted)) {
+      owner.unsent().lacksMemory();
       reset(ctx, stream, Http2Error.REFUSED_STREAM);
       return;
     }

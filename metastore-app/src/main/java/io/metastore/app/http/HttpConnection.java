@@ -140,7 +140,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 request.uri(),
                 request.headers(),
                 ByteBufUtil.getBytes(request.content()),
-                HttpCall.Client.of(ctx.channel())));
+                HttpCall.Client.of(ctx.channel())),
+            owner.unsent());
     exchange = next;
     if (decoded.isFailure()) {
       next.reply(refusal(decoded));

@@ -50,6 +50,7 @@ public final class HttpConnections {
   private final int bodyBytesMax;
   private final MemoryPool input;
   private final MemoryPool openRequests;
+  private final UnsentReplies unsent;
   private final Duration arrivalMax;
   private final AtomicBoolean draining; // never reset
 
@@ -65,18 +66,26 @@ public final class HttpConnections {
    * @param bodyBytesMax length of the longest body of a request
    * @param memory the member's budget
    */
-  public HttpConnections(Endpoint root, int bodyBytesMax, MemoryBudget memory) {
+  public HttpConnections(
+      Endpoint root, int bodyBytesMax, MemoryBudget memory, UnsentReplies unsent) {
     this(
         root,
         bodyBytesMax,
         memory.pool(MemoryShare.HTTP_BODIES),
         memory.pool(MemoryShare.HTTP_REQUESTS),
+        unsent,
         REQUEST_ARRIVAL_MAX);
   }
 
   /** Creates a group whose bodies, and whose open requests, each have a fixed amount of memory. */
   HttpConnections(Endpoint root, int bodyBytesMax, long bytesEach, Duration arrivalMax) {
-    this(root, bodyBytesMax, MemoryPool.of(bytesEach), MemoryPool.of(bytesEach), arrivalMax);
+    this(
+        root,
+        bodyBytesMax,
+        MemoryPool.of(bytesEach),
+        MemoryPool.of(bytesEach),
+        UnsentReplies.unlimited(),
+        arrivalMax);
   }
 
   private HttpConnections(
@@ -84,12 +93,14 @@ public final class HttpConnections {
       int bodyBytesMax,
       MemoryPool input,
       MemoryPool openRequests,
+      UnsentReplies unsent,
       Duration arrivalMax) {
     this.channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
     this.root = root;
     this.bodyBytesMax = bodyBytesMax;
     this.input = input;
     this.openRequests = openRequests;
+    this.unsent = unsent;
     this.arrivalMax = arrivalMax;
     this.draining = new AtomicBoolean();
   }
@@ -100,6 +111,7 @@ public final class HttpConnections {
     this.bodyBytesMax = group.bodyBytesMax;
     this.input = group.input;
     this.openRequests = group.openRequests;
+    this.unsent = group.unsent;
     this.arrivalMax = group.arrivalMax;
     this.draining = group.draining;
   }
@@ -163,6 +175,10 @@ public final class HttpConnections {
 
   MemoryPool openRequests() {
     return openRequests;
+  }
+
+  UnsentReplies unsent() {
+    return unsent;
   }
 
   MemoryPool input() {

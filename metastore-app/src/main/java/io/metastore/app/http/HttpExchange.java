@@ -51,6 +51,7 @@ public final class HttpExchange {
 
   private final Responder responder;
   private final HttpCall call;
+  private final UnsentReplies unsent;
   // The event loop owns all fields below.
   private final HttpHeaders headers = new DefaultHttpHeaders();
   private HttpListener listener = NONE;
@@ -58,9 +59,10 @@ public final class HttpExchange {
   private boolean begun;
   private boolean ended;
 
-  HttpExchange(Responder responder, HttpCall call) {
+  HttpExchange(Responder responder, HttpCall call, UnsentReplies unsent) {
     this.responder = responder;
     this.call = call;
+    this.unsent = unsent;
   }
 
   /** Lets an endpoint serve the request. If it throws an exception, the client gets status 500. */
@@ -94,6 +96,14 @@ public final class HttpExchange {
   /** Adds a header to the response, whichever response it will be. */
   public void addHeader(CharSequence name, String value) {
     headers.add(name, value);
+  }
+
+  /**
+   * Returns false if work for a large response must be refused, because too many others are still
+   * unsent. Any thread may call this.
+   */
+  public boolean admitsLargeReply() {
+    return unsent.admitsUnknownSize();
   }
 
   /** Sends a whole response. */
@@ -136,7 +146,11 @@ public final class HttpExchange {
     }
     complete(response, reply.contentType());
     reply.headers().forEach((name, value) -> response.headers().set(name, value));
-    endAfter(responder.send(response));
+    ChannelFuture sent = responder.send(response);
+    if (!listener.countsResponse()) {
+      unsent.count(this, body.length, sent);
+    }
+    endAfter(sent);
   }
 
   /** Begins a response in parts. */

@@ -8,6 +8,11 @@ public interface HttpListener {
   /** Called when {@link HttpStream#isReady} has become true again. */
   default void ready() {}
 
+  /** Returns true if the endpoint itself counts the memory of its response until the end. */
+  default boolean countsResponse() {
+    return false;
+  }
+
   /**
    * Called with a message of a client that uses a WebSocket, once for each {@link
    * HttpExchange#requestMessage}.

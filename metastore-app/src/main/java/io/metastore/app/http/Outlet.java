@@ -1,10 +1,14 @@
 package io.metastore.app.http;
 
 import io.grpc.Attributes;
+import io.metastore.app.account.Account;
+import io.metastore.protocol.logging.LogLine;
 import io.netty.channel.Channel;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Way of one call's responses to its client: a stream of HTTP/2, or a connection with HTTP/1.1. It
@@ -21,6 +25,8 @@ public final class Outlet {
    * while it is not ready.
    */
   public static final Attributes.Key<Boolean> QUEUES = Attributes.Key.create("outlet-queues");
+
+  private static final Logger LOG = LoggerFactory.getLogger(Outlet.class);
 
   /** Number of looks in a row after which a socket that takes no byte counts as dead. */
   private static final int STUCK_LOOKS_MAX = 3;
@@ -85,6 +91,15 @@ public final class Outlet {
             Disconnection.close(channel);
           }
         });
+  }
+
+  /** Aborts the call of a client that does not read, and logs that. */
+  public void drop(Account client, String method, boolean repeatable) {
+    LogLine.warn(LOG)
+        .addKeyValue("client", client)
+        .addKeyValue("method", method)
+        .log("call ended, because its client did not read the response in time");
+    abort(repeatable);
   }
 
   private void onEventLoop(Runnable task) {

@@ -55,6 +55,9 @@ final class ApiRequest implements HttpListener {
   // Set before the first call of a restore, and otherwise 0.
   private volatile long restoredRevision;
 
+  // True if the response comes from work, so that no open call stands for its memory.
+  private volatile boolean worked;
+
   /**
    * Services of a server.
    *
@@ -196,7 +199,15 @@ final class ApiRequest implements HttpListener {
 
   /** Answers with the result of work that blocks. */
   void work(Function<CallerStore, HttpReply> work) {
+    worked = true;
     reply(services.workers().start(this, work));
+  }
+
+  /** Refuses the request unless there is memory for a large response. */
+  void requireRoom() {
+    if (!exchange.admitsLargeReply()) {
+      throw ProblemException.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS);
+    }
   }
 
   @SuppressWarnings("unchecked") // the full name determines the types of the messages
@@ -274,6 +285,11 @@ final class ApiRequest implements HttpListener {
   /** Runs a task on the event loop after some time. */
   void later(Runnable task, long seconds) {
     var unused = exchange.executor().schedule(task, seconds, TimeUnit.SECONDS);
+  }
+
+  @Override
+  public boolean countsResponse() {
+    return !worked && !calls.isEmpty();
   }
 
   @Override

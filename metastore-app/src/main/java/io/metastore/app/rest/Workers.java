@@ -58,6 +58,7 @@ public final class Workers {
     return start(
         request.flow(),
         () -> {
+          request.requireRoom();
           // The first call fails if the client has left.
           try (CallerStore store =
               new CallerStore(new CallerPort(request), timeout, listBytesMax)) {

@@ -195,7 +195,8 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
               definitions,
               services.incoming(),
               new ClientPort.Http(
-                  new HttpConnections(rules, textBytesMax, memory), addresses.http()),
+                  new HttpConnections(rules, textBytesMax, memory, services.unsentReplies()),
+                  addresses.http()),
               messageBytesMax,
               limits.connections(),
               new ClientPort.Room(

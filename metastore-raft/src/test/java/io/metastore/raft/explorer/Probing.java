@@ -56,7 +56,7 @@ final class Probing extends ClassVisitor {
   private static final String WRITE = "SegmentedRaftLogOutputStream.write/1";
 
   /** Deletes the mark of a wrong store when that store is rebuilt. */
-  private static final String REBUILD = "StoreGuard.handle/1";
+  private static final String REBUILD = "StoreGuard.rebuild/0";
 
   /** Milliseconds that a closing member waits for its calls, in the product and here. */
   private static final Long DRAIN = 1500L;

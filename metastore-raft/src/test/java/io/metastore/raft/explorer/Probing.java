@@ -55,7 +55,7 @@ final class Probing extends ClassVisitor {
   private static final String VOTE = "SegmentedRaftLog.persistMetadata/1";
   private static final String WRITE = "SegmentedRaftLogOutputStream.write/1";
 
-  /** Deletes the mark of a wrong store when that store is rebuilt. */
+  /** Ends the distrust of a wrong store when that store is rebuilt. */
   private static final String REBUILD = "StoreGuard.rebuild/0";
 
   /** Milliseconds that a closing member waits for its calls, in the product and here. */
@@ -207,7 +207,7 @@ final class Probing extends ClassVisitor {
         super.visitVarInsn(Opcodes.ILOAD, 5);
         probe("commit", "(L" + owner + ";JLjava/util/function/Consumer;" + OBJECT + "JZ)Z");
       } else {
-        if (method.equals(REBUILD) && called.equals("deleteIfExists")) {
+        if (method.equals(REBUILD) && called.equals("distrust")) {
           probe("rebuilt", "()V");
         }
         super.visitMethodInsn(opcode, owner, called, descriptor, isInterface);

@@ -224,6 +224,9 @@ final class ExhaustionIT {
         status = http2 ? leaveStreamUnread(port, idle) : leaveUnread(port, idle);
       }
       assertEquals(429, status);
+      try (Http2Client next = Http2Client.connect(port)) {
+        assertEquals(200, next.get("/tree/?limit=1", "user-agent", "another-caller").status());
+      }
       assertEquals(200, TestServer.http(port, "GET", "/metrics").status());
       other.put("a", "1");
       Await.until("browsing works beside the idle clients", () -> browses(port));

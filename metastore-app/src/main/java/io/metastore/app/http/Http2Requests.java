@@ -201,7 +201,7 @@ final class Http2Requests extends Http2FrameListenerDecorator {
   private void open(ChannelHandlerContext ctx, Http2Stream stream, Http2Head head, boolean whole) {
     long wanted = openBytes + REQUEST_BYTES + head.bytes();
     if (wanted > ASSURED_BYTES && !openMemory.tryResize(wanted)) {
-      owner.unsent().lacksMemory();
+
       reset(ctx, stream, Http2Error.REFUSED_STREAM);
       return;
     }

@@ -103,7 +103,7 @@ public final class HttpExchange {
    * unsent. Any thread may call this.
    */
   public boolean admitsLargeReply() {
-    return unsent.admitsUnknownSize();
+    return unsent.admitsUnknownSize(call);
   }
 
   /** Sends a whole response. */

@@ -4,6 +4,7 @@ import io.metastore.api.memory.MemoryPool;
 import io.metastore.api.memory.Reservation;
 import io.metastore.app.account.Account;
 import io.metastore.core.fair.Flow;
+import io.metastore.core.fair.Holdings;
 import io.metastore.core.fair.SlowReaders;
 import io.netty.channel.ChannelFuture;
 import java.util.concurrent.Executor;
@@ -17,6 +18,7 @@ public final class UnsentReplies {
   private final MemoryPool pool;
   private final Executor later;
   private final SlowReaders unread = new SlowReaders();
+  private final Holdings overHttp = new Holdings();
   private final AtomicInteger checksLeft = new AtomicInteger();
 
   private record HttpClient(Account account, String method, Outlet outlet, long heldBytes)
@@ -70,12 +72,13 @@ public final class UnsentReplies {
       return;
     }
     HttpCall call = exchange.call();
-    Account account = Account.of(call.client().address(), call::header);
-    var client = new HttpClient(account, call.method(), exchange.outlet(), bytes);
+    var client = new HttpClient(account(call), call.method(), exchange.outlet(), bytes);
+    overHttp.add(client.flow(), bytes);
     unread.add(client);
     sent.addListener(
         ended -> {
           unread.remove(client);
+          overHttp.add(client.flow(), -bytes);
           memory.close();
         });
     if (!pool.hasRoom(1)) {
@@ -83,9 +86,16 @@ public final class UnsentReplies {
     }
   }
 
-  /** Returns true if work may begin whose reply has an unknown size: half of the memory is free. */
-  boolean admitsUnknownSize() {
-    boolean fits = pool.bytes() <= pool.capacity() / 2;
+  private static Account account(HttpCall call) {
+    return Account.of(call.client().address(), call::header);
+  }
+
+  /**
+   * Returns true if work may begin whose reply has an unknown size. Such a reply could take the
+   * usual room for others, so its caller must leave as much as it holds.
+   */
+  boolean admitsUnknownSize(HttpCall call) {
+    boolean fits = pool.hasRoom(1 + overHttp.ofCaller(account(call).flow()));
     if (!fits) {
       lacksMemory();
     }

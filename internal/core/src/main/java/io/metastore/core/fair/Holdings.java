@@ -25,7 +25,12 @@ public final class Holdings {
 
   /** Returns the room that a further request of a flow must leave free. */
   public long spared(Flow flow) {
-    return (long) Math.ceil(spared(held.getOrDefault(flow.caller(), 0L), ofConnection(flow)));
+    return (long) Math.ceil(spared(ofCaller(flow), ofConnection(flow)));
+  }
+
+  /** Returns what a caller holds on all its connections. */
+  public long ofCaller(Flow flow) {
+    return held.getOrDefault(flow.caller(), 0L);
   }
 
   /** Returns what a caller holds on one connection. */

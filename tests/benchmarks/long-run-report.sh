@@ -38,7 +38,8 @@ tables() {
     'time to add two members, one after the other, s' "$(series step growth)" \
     'from the start on an empty disk until the member serves, s' "$(series step 'lost disk')" \
     'from the start of the killed leader until it serves, s' "$(series step 'killed leader')" \
-    'time to hash the store of a member, s' "$(series step hash)"
+    'time to hash the store of a member, s' "$(series step hash)" \
+    'time to save the backup, s' "$(series step backup)"
 }
 
 plot() {

@@ -43,7 +43,7 @@ final class LongRunScriptIT {
     Pattern load = Pattern.compile("(?m)^\\| [a-z]+ \\| [1-9][0-9]* (\\| [0-9.]+ ){4}\\|$");
     assertEquals(4, load.matcher(run.output()).results().count(), run::toString);
     Pattern step = Pattern.compile(", s \\| [0-9]+ \\|");
-    assertEquals(5, step.matcher(run.output()).results().count(), run::toString);
+    assertEquals(6, step.matcher(run.output()).results().count(), run::toString);
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.api.storage.StorageOptions;
 import java.nio.file.Path;
+import org.rocksdb.util.Environment;
 
 /**
  * Provider of the RocksDB engine, whose settings are described in docs/reference/memory.md. The
@@ -26,7 +27,8 @@ public final class RocksDbEngineProvider implements StorageEngineProvider {
 
   @Override
   public boolean hasCheapCheckpoints() {
-    return true;
+    // Windows may keep a deleted hard link, and so its folder, while the store has the file open.
+    return !Environment.isWindows();
   }
 
   @Override

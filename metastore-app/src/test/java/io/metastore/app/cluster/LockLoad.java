@@ -1,5 +1,6 @@
 package io.metastore.app.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.grpc.StatusRuntimeException;
@@ -8,6 +9,7 @@ import io.metastore.core.message.Event;
 import io.metastore.core.message.LeaderKey;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseRevokeRequest;
+import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.LockRequest;
 import io.metastore.core.message.LockResponse;
 import io.metastore.core.message.ProclaimRequest;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +30,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Clients of every member that contend for one lock, half of the time as candidates of an election
  * with its name, who wait in the same queue. Each has a lease, which it revokes after a failure, so
- * that a lost client does not block the others. Not thread-safe.
+ * that a lost client does not block the others. Half of the time a client is impatient: it gives up
+ * its first call after a moment, and repeats it at any member. Not thread-safe.
  */
 final class LockLoad {
   /** Longer than a fault, so that no lease ends by itself. */
@@ -44,6 +48,8 @@ final class LockLoad {
 
   private final String name;
   private final Queue<Grant> grants = new ConcurrentLinkedQueue<>();
+  private final Queue<Grant> takenAway = new ConcurrentLinkedQueue<>();
+  private final List<MemberClient> clients = new CopyOnWriteArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
   private final CountDownLatch stop = new CountDownLatch(1);
 
@@ -56,6 +62,7 @@ final class LockLoad {
     LockLoad load = new LockLoad(name);
     for (String member : cluster.withClients()) {
       MemberClient client = connections.client(cluster, member);
+      load.clients.add(client);
       load.threads.add(TestThread.start(() -> load.contend(client, cluster.starts())));
     }
     return load;
@@ -73,6 +80,9 @@ final class LockLoad {
                   .leases()
                   .leaseGrant(
                       LeaseGrantRequest.newBuilder().setID(lease).setTTL(LEASE_SECONDS).build());
+          if (ThreadLocalRandom.current().nextBoolean()) {
+            callImpatiently(lease);
+          }
           holdOnce(client, lease);
         } catch (StatusRuntimeException e) {
           // The member is down or has no leader.
@@ -85,6 +95,41 @@ final class LockLoad {
     }
   }
 
+  private void callImpatiently(long lease) {
+    ThreadLocalRandom random = ThreadLocalRandom.current();
+    try {
+      var unused =
+          clients
+              .get(random.nextInt(clients.size()))
+              .locks()
+              .withDeadlineAfter(random.nextLong(1, HELD_MILLIS), TimeUnit.MILLISECONDS)
+              .lock(
+                  LockRequest.newBuilder()
+                      .setName(MemberClient.bytes(name))
+                      .setLease(lease)
+                      .build());
+    } catch (StatusRuntimeException e) {
+      // The next call repeats this one.
+    }
+  }
+
+  /** Keeps a lock for a moment, and checks that it is still there. Returns false at the stop. */
+  private boolean keep(MemberClient client, long lease, Grant grant) throws InterruptedException {
+    grants.add(grant);
+    if (stop.await(HELD_MILLIS, TimeUnit.MILLISECONDS)) {
+      return false;
+    }
+    var left =
+        client
+            .leases()
+            .leaseTimeToLive(
+                LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build());
+    if (left.getTTL() > 0 && left.getKeysCount() == 0) {
+      takenAway.add(grant);
+    }
+    return true;
+  }
+
   private void holdOnce(MemberClient client, long lease) throws InterruptedException {
     if (ThreadLocalRandom.current().nextBoolean()) {
       leadOnce(client, lease);
@@ -95,8 +140,8 @@ final class LockLoad {
             .locks()
             .lock(
                 LockRequest.newBuilder().setName(MemberClient.bytes(name)).setLease(lease).build());
-    grants.add(new Grant(lock.getKey().toStringUtf8(), lock.getHeader().getRevision()));
-    if (!stop.await(HELD_MILLIS, TimeUnit.MILLISECONDS)) {
+    if (keep(
+        client, lease, new Grant(lock.getKey().toStringUtf8(), lock.getHeader().getRevision()))) {
       var unused = client.locks().unlock(UnlockRequest.newBuilder().setKey(lock.getKey()).build());
     }
   }
@@ -108,8 +153,7 @@ final class LockLoad {
     // The header of the response to a campaign is from its begin, not from the victory.
     ProclaimRequest proclaim = ProclaimRequest.newBuilder().setLeader(leader).build();
     long revision = client.elections().proclaim(proclaim).getHeader().getRevision();
-    grants.add(new Grant(leader.getKey().toStringUtf8(), revision));
-    if (!stop.await(HELD_MILLIS, TimeUnit.MILLISECONDS)) {
+    if (keep(client, lease, new Grant(leader.getKey().toStringUtf8(), revision))) {
       var unused = client.elections().resign(ResignRequest.newBuilder().setLeader(leader).build());
     }
   }
@@ -152,6 +196,7 @@ final class LockLoad {
    */
   void check(List<Event> events) {
     assertFalse(grants.isEmpty(), "nobody received the lock");
+    assertEquals(List.of(), List.copyOf(takenAway), "keys that were deleted under their holders");
     for (Grant grant : grants) {
       Set<String> places = new LinkedHashSet<>();
       for (Event event : events) {

@@ -148,6 +148,16 @@ final class LockDifferentialIT {
                     .setLease(lease)
                     .setValue(bytes("v" + random.nextInt(3)))
                     .build());
+    if (theirs.places().contains(place)) {
+      // MetaStore writes the key of a repeated call again, so etcd gets that write as a put.
+      PutRequest.Builder again = PutRequest.newBuilder().setKey(bytes(place)).setLease(lease);
+      if (call.request() instanceof CampaignRequest campaign) {
+        again.setValue(campaign.getValue());
+      } else {
+        again.setIgnoreValue(true);
+      }
+      var unused = theirs.call(KVGrpc.getPutMethod(), again.build());
+    }
     waiting.put(place, call);
     theirs.contend(place, call.method(), call.request());
     ours.contend(place, call.method(), call.request());
@@ -163,7 +173,7 @@ final class LockDifferentialIT {
         LeaderKey.newBuilder()
             .setName(bytes(name))
             .setKey(bytes(place))
-            .setRev(2 + random.nextInt(STEPS))
+            .setRev(free ? 2 + random.nextInt(STEPS) : 1)
             .setLease(lease);
     boolean unused = waiting.keySet().stream().noneMatch(key -> key.endsWith("/" + lease));
     return switch (kind) {

@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 public record Elections(MetadataStore store, ScopeTimer timer, Duration timeout) {
   /**
    * Waits until the caller is elected. A caller that no longer waits completes the future itself,
-   * and leaves no key behind.
+   * which gives up its place.
    *
    * <p>The future fails with {@link ErrorCode#NOT_ELECTED} if the lease ends during the campaign.
    * etcd elects such a candidate, whose key does not exist.
@@ -39,7 +39,7 @@ public record Elections(MetadataStore store, ScopeTimer timer, Duration timeout)
     LockQueue queue = queue(request.getName());
     return queue.contend(
         request.getLease(),
-        lease -> enter(queue, lease, request.getValue()),
+        request.getValue(),
         ErrorCode.NOT_ELECTED,
         turn ->
             CampaignResponse.newBuilder()
@@ -52,17 +52,6 @@ public record Elections(MetadataStore store, ScopeTimer timer, Duration timeout)
                         .setRev(turn.place().revision())
                         .setLease(turn.place().lease()))
                 .build());
-  }
-
-  private CompletableFuture<LockQueue.Place> enter(LockQueue queue, long lease, ByteString value) {
-    return queue
-        .enter(lease, value)
-        .thenCompose(
-            place ->
-                place.value().equals(value)
-                    ? CompletableFuture.completedFuture(place)
-                    : proclaim(place.key(), place.revision(), lease, value)
-                        .thenApply(proclaimed -> place));
   }
 
   /** Changes the value of an elected leader, or of a candidate. */

@@ -8,7 +8,7 @@ import io.metastore.core.MetadataStore;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.message.Compare;
 import io.metastore.core.message.DeleteRangeRequest;
-import io.metastore.core.message.KeyValue;
+import io.metastore.core.message.Event;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseGrantResponse;
 import io.metastore.core.message.PutRequest;
@@ -18,17 +18,25 @@ import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.WatchCreateRequest;
+import io.metastore.core.message.WatchResponse;
 import io.metastore.core.task.Failures;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.protocol.logging.LogLine;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Queue of the contenders for a lock or an election, in the order in which their keys were created.
+ *
+ * <p>Calls with the same lease share one key, and a retry may overtake the call that it repeats. So
+ * each call writes the key, and gives the place up only if no other call has written it since. A
+ * call that has not created the key never gives up the first place, because an earlier call may
+ * have reported that turn to its client.
  *
  * <p>Thread-safe; no method blocks.
  *
@@ -56,11 +64,9 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
    *
    * @param revision create revision of the key, which tells this place from a later one of the same
    *     lease
-   * @param value value of the key when the place was taken, or found
-   * @param header header of the response to the transaction that took the place
+   * @param header header of the response to the transaction in which this call wrote the key
    */
-  record Place(
-      ByteString key, long revision, long lease, ByteString value, ResponseHeader header) {}
+  record Place(ByteString key, long revision, long lease, ResponseHeader header) {}
 
   /**
    * Turn of a contender.
@@ -74,28 +80,17 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
    * future itself; the place is then given up.
    *
    * @param lease the contender's lease, 0 for a new one
-   * @param entering takes the place for the lease
+   * @param value value of the key; null to keep that of an existing key
    * @param lost reason for the failure if the place ends while it waits, for example with its lease
    * @param response returns the response for the turn
    */
   <R> CompletableFuture<R> contend(
-      long lease,
-      Function<Long, CompletableFuture<Place>> entering,
-      ErrorCode lost,
-      Function<Turn, R> response) {
+      long lease, @Nullable ByteString value, ErrorCode lost, Function<Turn, R> response) {
     CompletableFuture<R> result = new CompletableFuture<>();
     var unused =
         lease(lease)
-            .thenCompose(entering)
-            .thenCompose(
-                place ->
-                    awaitOlder(place, /* justEntered= */ true, lost, result)
-                        .whenComplete(
-                            (turn, failure) -> {
-                              if (turn == null || !result.complete(response.apply(turn))) {
-                                leave(place, 1);
-                              }
-                            }))
+            .thenCompose(id -> enter(id, value))
+            .thenCompose(new Call<>(this, value, lost, response, result)::await)
             .whenComplete(
                 (turn, failure) -> {
                   if (failure != null) {
@@ -103,6 +98,40 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
                   }
                 });
     return result;
+  }
+
+  /** Call of {@link #contend}. */
+  private record Call<R>(
+      LockQueue queue,
+      @Nullable ByteString value,
+      ErrorCode lost,
+      Function<Turn, R> response,
+      CompletableFuture<R> result) {
+    CompletableFuture<Void> await(Place place) {
+      return queue
+          .awaitOlder(place, /* justEntered= */ true, lost, result)
+          .whenComplete(
+              (turn, failure) -> {
+                if (failure != null
+                    || (turn.isPresent() && !result.complete(response.apply(turn.get())))) {
+                  queue.leave(place, 1);
+                }
+              })
+          .thenCompose(turn -> turn.isPresent() ? CompletableFuture.allOf() : enterAgain(place));
+    }
+
+    private CompletableFuture<Void> enterAgain(Place former) {
+      return queue
+          .enter(former.lease(), value)
+          .exceptionallyCompose(
+              failure ->
+                  CompletableFuture.failedFuture(
+                      Failures.cause(failure) instanceof MetastoreException refused
+                              && refused.code() == ErrorCode.LEASE_NOT_FOUND
+                          ? MetastoreException.of(lost)
+                          : failure))
+          .thenCompose(this::await);
+    }
   }
 
   /** Returns a lease, which is a new one for 0. */
@@ -114,35 +143,33 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
         : CompletableFuture.completedFuture(lease);
   }
 
-  /** Takes a place, or finds the one that the lease has already. */
-  CompletableFuture<Place> enter(long lease, ByteString value) {
+  /** Takes a new place, or takes over the one that the lease has already. */
+  private CompletableFuture<Place> enter(long lease, @Nullable ByteString value) {
     // As in Go, a negative id is written with a minus sign.
     ByteString key = name.concat(SLASH).concat(ByteString.copyFromUtf8(Long.toString(lease, 16)));
     // A search for the oldest contender would hold up the apply thread. This branch never runs, but
     // it refuses a caller who may not read the queue.
     RequestOp.Builder mayRead = RequestOp.newBuilder();
     mayRead.getRequestTxnBuilder().addFailureBuilder().setRequestRange(oldest());
+    RequestOp create = put(key, value == null ? ByteString.EMPTY : value, lease);
+    RequestOp.Builder takeOver = create.toBuilder();
+    takeOver.getRequestPutBuilder().setIgnoreValue(value == null).setPrevKv(true);
     TxnRequest request =
         TxnRequest.newBuilder()
             .addCompare(isCreatedAt(key, 0))
-            .addSuccess(put(key, value, lease))
-            .addFailure(
-                RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)))
+            .addSuccess(create)
+            .addFailure(takeOver)
             .addFailure(mayRead)
             .build();
     return store
         .txn(request, timeout)
         .thenApply(
             response -> {
-              long revision = response.getHeader().getRevision();
-              ByteString found = value;
-              if (!response.getSucceeded()) {
-                KeyValue own = response.getResponses(0).getResponseRange().getKvs(0);
-                revision = own.getCreateRevision();
-                found = own.getValue();
-              }
-
-              return new Place(key, revision, lease, found, response.getHeader());
+              long revision =
+                  response.getSucceeded()
+                      ? response.getHeader().getRevision()
+                      : response.getResponses(0).getResponsePut().getPrevKv().getCreateRevision();
+              return new Place(key, revision, lease, response.getHeader());
             });
   }
 
@@ -159,8 +186,12 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
         .setLimit(1);
   }
 
-  /** Waits until no older place is left. Each look shows this place and the next older one. */
-  private CompletableFuture<Turn> awaitOlder(
+  /**
+   * Waits until no older place is left. Each look shows this place and the next older one.
+   *
+   * @return empty if another call has taken the place over, and has given it up
+   */
+  private CompletableFuture<Optional<Turn>> awaitOlder(
       Place place, boolean justEntered, ErrorCode lost, CompletableFuture<?> result) {
     // This member has just applied the entry, so the first look needs no read index.
     RangeRequest own =
@@ -190,15 +221,28 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
               }
               RangeResponse before = seen.getResponses(1).getResponseRange();
               return before.getKvsCount() == 0
-                  ? CompletableFuture.completedFuture(new Turn(place, seen.getHeader()))
+                  ? CompletableFuture.completedFuture(
+                      Optional.of(new Turn(place, seen.getHeader())))
                   : deletion(
                           place.key(),
                           before.getKvs(0).getKey(),
                           seen.getHeader().getRevision(),
                           result)
                       .thenCompose(
-                          deleted -> awaitOlder(place, /* justEntered= */ false, lost, result));
+                          deleted ->
+                              wasTakenOver(place, deleted)
+                                  ? CompletableFuture.completedFuture(Optional.empty())
+                                  : awaitOlder(place, /* justEntered= */ false, lost, result));
             });
+  }
+
+  private static boolean wasTakenOver(Place place, WatchResponse deleted) {
+    return deleted.getEventsList().stream()
+        .map(Event::getPrevKv)
+        .anyMatch(
+            last ->
+                last.getKey().equals(place.key())
+                    && last.getModRevision() != place.header().getRevision());
   }
 
   private static boolean isHeld(Place place, RangeResponse own) {
@@ -206,19 +250,20 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
   }
 
   /** Waits until one of two keys is deleted, or the caller has completed the result. */
-  private CompletableFuture<?> deletion(
+  private CompletableFuture<WatchResponse> deletion(
       ByteString own, ByteString older, long seen, CompletableFuture<?> result) {
-    KeyEvents events = KeyEvents.open(store, deletion(older, seen), deletion(own, seen));
+    KeyEvents events =
+        KeyEvents.open(
+            store, deletion(older, seen).build(), deletion(own, seen).setPrevKv(true).build());
     var unused = result.whenComplete((response, failure) -> events.close());
     return events.next().whenComplete((event, failure) -> events.close());
   }
 
-  private static WatchCreateRequest deletion(ByteString key, long seen) {
+  private static WatchCreateRequest.Builder deletion(ByteString key, long seen) {
     return WatchCreateRequest.newBuilder()
         .setKey(key)
         .setStartRevision(seen + 1)
-        .addFilters(WatchCreateRequest.FilterType.NOPUT)
-        .build();
+        .addFilters(WatchCreateRequest.FilterType.NOPUT);
   }
 
   /**
@@ -229,13 +274,37 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
     var unused =
         store
             .as(Identity.TRUSTED)
-            .txn(ifHeld(place.key(), place.revision(), delete(place.key())), timeout)
+            .txn(undoing(place), timeout)
             .whenComplete(
                 (left, failure) -> {
                   if (failure != null) {
                     leaveLater(place, attempt, failure);
                   }
                 });
+  }
+
+  /** Returns a transaction that deletes a place, unless another call may rely on it. */
+  private TxnRequest undoing(Place place) {
+    long written = place.header().getRevision();
+    TxnRequest.Builder ifUnchanged = TxnRequest.newBuilder();
+    ifUnchanged
+        .addCompareBuilder()
+        .setKey(place.key())
+        .setTarget(Compare.CompareTarget.MOD)
+        .setModRevision(written);
+    if (written == place.revision()) {
+      return ifUnchanged.addSuccess(delete(place.key())).build();
+    }
+    Compare.Builder noneIsOlder =
+        isCreatedAt(name.concat(SLASH), place.revision() - 1).toBuilder()
+            .setRangeEnd(name.concat(AFTER_SLASH))
+            .setResult(Compare.CompareResult.GREATER);
+    ifUnchanged
+        .addSuccessBuilder()
+        .getRequestTxnBuilder()
+        .addCompare(noneIsOlder)
+        .addFailure(delete(place.key()));
+    return ifUnchanged.build();
   }
 
   private void leaveLater(Place place, int attempt, Throwable failure) {

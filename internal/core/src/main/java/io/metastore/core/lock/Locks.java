@@ -1,6 +1,5 @@
 package io.metastore.core.lock;
 
-import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.message.DeleteRangeRequest;
@@ -26,14 +25,14 @@ public record Locks(MetadataStore store, ScopeTimer timer, Duration timeout) {
    * Waits for a lock. It is held until the key in the response is deleted, at the latest when the
    * lease ends; a lease that has the lock already gets the same key again.
    *
-   * <p>A caller that no longer waits completes the future itself, and leaves no key behind. The
+   * <p>A caller that no longer waits completes the future itself, which gives up its place. The
    * future fails with {@link ErrorCode#SESSION_EXPIRED} if the lease ends during the wait.
    */
   public CompletableFuture<LockResponse> lock(LockRequest request) {
     LockQueue queue = new LockQueue(store, timer, timeout, request.getName());
     return queue.contend(
         request.getLease(),
-        lease -> queue.enter(lease, ByteString.EMPTY),
+        /* value= */ null,
         ErrorCode.SESSION_EXPIRED,
         turn ->
             LockResponse.newBuilder().setHeader(turn.header()).setKey(turn.place().key()).build());

@@ -111,6 +111,13 @@ final class LockRig implements AutoCloseable {
     consensus.proposalFailures.add(code);
   }
 
+  /** Delays the next proposal until the returned future is completed. */
+  CompletableFuture<Void> delayProposal() {
+    CompletableFuture<Void> arrival = new CompletableFuture<>();
+    consensus.delays.add(arrival);
+    return arrival;
+  }
+
   static ByteString bytes(String text) {
     return ByteString.copyFromUtf8(text);
   }
@@ -183,6 +190,7 @@ final class LockRig implements AutoCloseable {
   }
 
   private final class FakeConsensus implements LocalProposals {
+    final Queue<CompletableFuture<Void>> delays = new ConcurrentLinkedQueue<>();
     final Queue<ErrorCode> proposalFailures = new ConcurrentLinkedQueue<>();
     private final ReentrantLock lock = new ReentrantLock();
     // Guarded by lock, as are the fields below.
@@ -195,6 +203,10 @@ final class LockRig implements AutoCloseable {
     }
 
     CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
+      CompletableFuture<Void> delay = delays.poll();
+      if (delay != null) {
+        return delay.thenCompose(arrived -> propose(proposal, timeout));
+      }
       ErrorCode failure = proposalFailures.poll();
       if (failure != null) {
         return CompletableFuture.failedFuture(MetastoreException.of(failure));

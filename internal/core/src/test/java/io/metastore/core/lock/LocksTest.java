@@ -81,7 +81,67 @@ final class LocksTest {
 
   @Test
   void leaseThatHasTheLockGetsItAgain() throws Exception {
-    assertEquals(done(lock(1)), done(lock(1)));
+    assertEquals(done(lock(1)).getKey(), done(lock(1)).getKey());
+  }
+
+  @Test
+  void lateCleanUpLeavesTheLockThatARetryHasGot() throws Exception {
+    done(lock(1));
+    CompletableFuture<LockResponse> first = lock(2);
+    rig.awaitWatches(2);
+    CompletableFuture<Void> cleanUp = rig.delayProposal();
+    first.cancel(false);
+    unlock("a/1");
+    done(lock(2));
+
+    cleanUp.complete(null);
+    assertEquals(List.of("a/2"), rig.keys());
+  }
+
+  @Test
+  void callThatArrivesAfterItsRetryLeavesTheLock() throws Exception {
+    CompletableFuture<Void> arrival = rig.delayProposal();
+    lock(1).cancel(false);
+    done(lock(1));
+
+    arrival.complete(null);
+    assertEquals(List.of("a/1"), rig.keys());
+  }
+
+  @Test
+  void callThatArrivesAfterItsRetryDoesNotEndTheWait() throws Exception {
+    done(lock(1));
+    CompletableFuture<Void> arrival = rig.delayProposal();
+    lock(2).cancel(false);
+    CompletableFuture<LockResponse> retry = lock(2);
+    rig.awaitWatches(2);
+
+    arrival.complete(null);
+    rig.awaitKeys("a/1", "a/2");
+    unlock("a/1");
+    assertEquals("a/2", done(retry).getKey().toStringUtf8());
+  }
+
+  @Test
+  void retryKeepsThePlaceUntilItGivesUpToo() throws Exception {
+    done(lock(1));
+    CompletableFuture<LockResponse> first = lock(2);
+    assertFalse(lock(3).isDone());
+    CompletableFuture<LockResponse> retry = lock(2);
+    rig.awaitWatches(6);
+
+    first.cancel(false);
+    assertEquals(List.of("a/1", "a/2", "a/3"), rig.keys());
+    retry.cancel(false);
+    rig.awaitKeys("a/1", "a/3");
+  }
+
+  @Test
+  void abandonedCallForAFreeLockLeavesNoKey() throws Exception {
+    CompletableFuture<Void> arrival = rig.delayProposal();
+    lock(1).cancel(false);
+    arrival.complete(null);
+    assertEquals("a/2", done(lock(2)).getKey().toStringUtf8());
   }
 
   @Test

@@ -33,6 +33,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import javax.net.ssl.SSLSession;
@@ -52,6 +54,7 @@ final class ApiRequest implements HttpListener {
   // The event loop owns both.
   private final List<ServiceCall<?, ?>> calls = new ArrayList<>();
   private boolean ended;
+  private @Nullable Future<?> repeated;
   // Set before the first call of a restore, and otherwise 0.
   private volatile long restoredRevision;
 
@@ -282,9 +285,15 @@ final class ApiRequest implements HttpListener {
     return exchange.stream(200, contentType, headers);
   }
 
-  /** Runs a task on the event loop after some time. */
-  void later(Runnable task, long seconds) {
-    var unused = exchange.executor().schedule(task, seconds, TimeUnit.SECONDS);
+  /** Runs a task on the event loop at an interval, until the request ends. Call this once. */
+  void repeat(Runnable task, long seconds) {
+    ScheduledExecutorService loop = exchange.executor();
+    loop.execute(
+        () -> {
+          if (!ended) {
+            repeated = loop.scheduleWithFixedDelay(task, seconds, seconds, TimeUnit.SECONDS);
+          }
+        });
   }
 
   @Override
@@ -302,6 +311,9 @@ final class ApiRequest implements HttpListener {
     ended = true;
     calls.forEach(call -> call.end(complete));
     calls.clear();
+    if (repeated != null) {
+      repeated.cancel(false);
+    }
   }
 
   /** Receiver of the only response of a call. */

@@ -257,7 +257,7 @@ final class KeyWatch implements ServiceCall.QueueingReceiver<WatchResponse> {
    * whose keys do not change.
    */
   private void askForPosition() {
-    request.later(
+    request.repeat(
         () -> {
           if (!call().hasEnded()) {
             call()
@@ -265,7 +265,6 @@ final class KeyWatch implements ServiceCall.QueueingReceiver<WatchResponse> {
                     WatchRequest.newBuilder()
                         .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                         .build());
-            askForPosition();
           }
         },
         SILENCE_SECONDS_MAX);

@@ -37,6 +37,7 @@ final class BufferedStream implements ServedWatchStream {
   private final Outbox outbox;
   private final StreamRequests requests;
   private long sent;
+  private boolean requested;
   private boolean scheduled;
   private boolean askedForMore = true;
   // True if the client has taken nothing for a long time. It receives no events until it does.
@@ -71,6 +72,7 @@ final class BufferedStream implements ServedWatchStream {
             return;
           }
           askedForMore = false;
+          requested = true;
           switch (request.getRequestUnionCase()) {
             case CREATE_REQUEST -> requests.create(request.getCreateRequest(), refusal);
             case CANCEL_REQUEST -> requests.cancel(request.getCancelRequest().getWatchId());
@@ -413,6 +415,6 @@ final class BufferedStream implements ServedWatchStream {
     outbox.clear();
     List<Watcher> gone = watches.cancelAll();
     hub.watchesRemoved(gone.size());
-    hub.streamClosed(this, gone);
+    hub.streamClosed(this, gone, requested);
   }
 }

@@ -82,7 +82,10 @@ final class Dispatcher {
       case HubMessage.Published published -> publish(published);
       case HubMessage.SyncRequested arrived -> syncOrCatchUp(arrived.watch(), arrived.published());
       case HubMessage.WatcherEnded left -> synced.remove(left.watch());
-      case HubMessage.StreamClosed closed -> closed.watches().forEach(synced::remove);
+      case HubMessage.StreamClosed closed -> {
+        closed.watches().forEach(synced::remove);
+        timers.forget(closed.stream());
+      }
       case HubMessage.Resumed resumed ->
           resumed.stream().resume().forEach(watch -> syncOrCatchUp(watch, resumed.published()));
       case HubMessage.Backlogged backlogged ->

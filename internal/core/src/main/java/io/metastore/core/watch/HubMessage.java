@@ -20,7 +20,7 @@ sealed interface HubMessage {
   record WatcherEnded(Watcher watch) implements HubMessage {}
 
   /** End of a stream. */
-  record StreamClosed(List<Watcher> watches) implements HubMessage {}
+  record StreamClosed(BufferedStream stream, List<Watcher> watches) implements HubMessage {}
 
   /** Readiness of a stream for events, after its watchers were parked. */
   record Resumed(BufferedStream stream, long published) implements HubMessage {}

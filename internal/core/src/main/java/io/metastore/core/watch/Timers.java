@@ -2,11 +2,13 @@ package io.metastore.core.watch;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -25,12 +27,17 @@ final class Timers {
   /** Longest time that the hub's thread sleeps. */
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private record Due(BufferedStream stream, long atNanos, long intervalNanos) {}
+  /** The number tells equal times apart. */
+  private record Due(BufferedStream stream, long atNanos, long intervalNanos, long number) {}
 
   private final long intervalNanos;
   private final long stalledAfterNanos;
-  private final PriorityQueue<Due> notices =
-      new PriorityQueue<>(Comparator.comparingLong(due -> due.atNanos() - originNanos()));
+  private final NavigableSet<Due> notices =
+      new TreeSet<>(
+          Comparator.<Due>comparingLong(due -> due.atNanos() - originNanos())
+              .thenComparingLong(Due::number));
+  private final Map<BufferedStream, Due> nextNotices = new HashMap<>();
+  private long lastNumber;
   private final Map<BufferedStream, Long> backlogged = new LinkedHashMap<>();
   private long nextLookNanos;
   private final long originNanos = System.nanoTime();
@@ -50,7 +57,22 @@ final class Timers {
     long interval =
         intervalNanos
             + ThreadLocalRandom.current().nextLong(Math.max(1, intervalNanos / JITTER_PART));
-    notices.add(new Due(stream, System.nanoTime() + interval, interval));
+    plan(stream, System.nanoTime(), interval);
+  }
+
+  private void plan(BufferedStream stream, long now, long interval) {
+    Due due = new Due(stream, now + interval, interval, ++lastNumber);
+    notices.add(due);
+    nextNotices.put(stream, due);
+  }
+
+  /** Ends the timers of a closed stream, which would keep it in memory. */
+  void forget(BufferedStream stream) {
+    Due due = nextNotices.remove(stream);
+    if (due != null) {
+      notices.remove(due);
+    }
+    backlogged.remove(stream);
   }
 
   /** Starts checks of a stream whose client does not take the waiting responses. */
@@ -65,9 +87,8 @@ final class Timers {
   long untilNextNanos() {
     long now = System.nanoTime();
     long wait = IDLE_NANOS;
-    Due first = notices.peek();
-    if (first != null) {
-      wait = Math.min(wait, first.atNanos() - now);
+    if (!notices.isEmpty()) {
+      wait = Math.min(wait, notices.first().atNanos() - now);
     }
     if (!backlogged.isEmpty()) {
       wait = Math.min(wait, nextLookNanos - now);
@@ -86,10 +107,11 @@ final class Timers {
       return;
     }
     long now = System.nanoTime();
-    for (Due due = notices.peek(); due != null && due.atNanos() - now <= 0; due = notices.peek()) {
-      notices.remove();
+    while (!notices.isEmpty() && notices.first().atNanos() - now <= 0) {
+      Due due = notices.removeFirst();
+      nextNotices.remove(due.stream());
       if (due.stream().reportProgressOfQuiet(position)) {
-        notices.add(new Due(due.stream(), now + due.intervalNanos(), due.intervalNanos()));
+        plan(due.stream(), now, due.intervalNanos());
       }
     }
     if (!backlogged.isEmpty() && nextLookNanos - now <= 0) {

@@ -322,10 +322,15 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
     watches.addAndGet(-count);
   }
 
-  void streamClosed(BufferedStream stream, List<Watcher> gone) {
+  /**
+   * Forgets a stream.
+   *
+   * @param inHub false if the hub's thread has never heard of the stream
+   */
+  void streamClosed(BufferedStream stream, List<Watcher> gone, boolean inHub) {
     streams.remove(stream);
-    if (!gone.isEmpty()) {
-      post(new HubMessage.StreamClosed(gone));
+    if (inHub) {
+      post(new HubMessage.StreamClosed(stream, gone));
     }
   }
 

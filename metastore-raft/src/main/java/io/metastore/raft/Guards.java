@@ -18,6 +18,7 @@ import io.metastore.raft.maintenance.SpaceGuard;
 import io.metastore.raft.maintenance.StoreGuard;
 import io.metastore.raft.options.DivergenceOptions;
 import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.snapshot.StoreRepair;
 import io.metastore.raft.snapshot.StoreReplacement;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -74,17 +75,22 @@ final class Guards {
       ReplaceableEngine engine,
       Flusher flusher,
       StoreReplacement replacement,
+      StoreRepair repair,
       Consumer<Throwable> failed) {
     String name = options.member().name();
     DivergenceOptions divergence = options.maintenance().divergence();
     var checks =
         new StoreGuard.Checks(
-            check, hashes, tables, new DamageResponse(name, member, engine, peers));
+            check,
+            hashes,
+            tables,
+            new DamageResponse(name, member, engine, peers, replacement, repair));
     new FileVerifier(name, engine, FileVerifier.SOON).start(scope);
     new StoreGuard(name, divergence, directory, member, checks, replacement, failed).start(scope);
     new DiskGuard(name, options.tuning().electionTimeout(), member, clients.leaseExpirer())
         .start(scope);
-    new SpaceGuard(name, member, clients.store(), engine, flusher).start(scope);
+    new SpaceGuard(name, member, clients.store(), engine, flusher, replacement::freeRoom)
+        .start(scope);
   }
 
   WholeHashes hashes() {

@@ -39,9 +39,9 @@ public final class ProgramGate {
   }
 
   private static PolledCondition condition(RaftNode node, BooleanSupplier possible) {
-    // A corrupt store refuses the call by itself.
+
     return new PolledCondition(
-        node.timer, () -> node.views.isDistrusted() || possible.getAsBoolean());
+        node.timer, () -> !node.views.isDistrusted() && possible.getAsBoolean());
   }
 
   /** Returns the gate of a member that {@link Node#start} has returned. */
@@ -107,6 +107,9 @@ public final class ProgramGate {
 
   /** Returns the reason why calls wait, for people. */
   public String obstacle() {
+    if (node.views.isDistrusted()) {
+      return "this member replaces its store";
+    }
     return node.consensus().hasLeader()
         ? "this member has not caught up with its leader"
         : "this member hears no leader";

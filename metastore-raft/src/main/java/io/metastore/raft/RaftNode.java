@@ -40,6 +40,8 @@ import io.metastore.raft.maintenance.DamageMark;
 import io.metastore.raft.maintenance.VersionGuard;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
+import io.metastore.raft.ratis.RatisLogReader;
+import io.metastore.raft.snapshot.StoreRepair;
 import io.metastore.raft.snapshot.StoreReplacement;
 import io.metastore.raft.testing.TestHooks;
 import io.metastore.raft.transport.PeerTls;
@@ -156,10 +158,13 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
         () -> {
           replication.start(scope);
           clients.start(scope);
-          LogRetention retention = replication.retention(upkeep.flusher(), engine);
+          var entries = new RatisLogReader(replication.ratis());
+          var repair = new StoreRepair(replacement, views, applyLoop, entries, memory);
+          LogRetention retention =
+              replication.retention(upkeep.flusher(), engine, repair::neededAfter);
           upkeep.start(
               scope, applyLoop, retention, clients.store(), replication.log(), isInstance());
-          guards.start(scope, engine, upkeep.flusher(), replacement, lifecycle::fail);
+          guards.start(scope, engine, upkeep.flusher(), replacement, repair, lifecycle::fail);
           replication.membership().startProbing(scope, probe);
           backups.start(this, options, directory.identity().clusterId());
           if (autopilot != null) {

@@ -66,6 +66,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -272,8 +273,8 @@ final class Replication {
   }
 
   /** Returns the rule for the part of the log that the store no longer needs. */
-  LogRetention retention(Flusher flusher, StorageEngine engine) {
-    return new LogDemand(log, flusher, engine, archiver, disks).retention();
+  LogRetention retention(Flusher flusher, StorageEngine engine, LongSupplier neededByRepair) {
+    return new LogDemand(log, flusher, engine, archiver, disks, neededByRepair).retention();
   }
 
   /** Records that the member needs a snapshot, so that its store is not current. */

@@ -191,7 +191,7 @@ class ClusterSnapshotIT {
             return new StorageSizes(storeBytes, storeBytes);
           }
         };
-    return node.replication.retention(node.upkeep.flusher(), sized);
+    return node.replication.retention(node.upkeep.flusher(), sized, () -> Long.MAX_VALUE);
   }
 
   private static void hold(AtomicInteger arrivals, CountDownLatch release) {

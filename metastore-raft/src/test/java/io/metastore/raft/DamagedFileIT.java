@@ -17,9 +17,10 @@ import io.metastore.core.message.MemberReport;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.Failures;
 import io.metastore.core.task.TaskScope;
+import io.metastore.raft.apply.StoreDamage;
+import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.maintenance.FileVerifier;
 import io.metastore.raft.options.StartException;
-import io.metastore.raft.snapshot.StoreReplacement;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -110,7 +111,7 @@ final class DamagedFileIT {
   }
 
   private static void awaitRebuilt(TestCluster cluster, String name) throws Exception {
-    Path kept = cluster.data(name).resolve(StoreReplacement.WRONG_STORE);
+    Path kept = cluster.data(name).resolve(StoreFolders.REPLACED);
     TestCluster.until("the store is replaced", () -> Files.exists(kept));
     TestCluster.until("clients are served", () -> cluster.node(name).store().alarms().isEmpty());
     assertEquals(1, cluster.figures(name).differences());
@@ -233,7 +234,7 @@ final class DamagedFileIT {
 
       get(cluster.start(name).ready());
 
-      Path kept = cluster.data(name).resolve(StoreReplacement.WRONG_STORE);
+      Path kept = cluster.data(name).resolve(StoreFolders.REPLACED);
       TestCluster.until("the store is kept", () -> Files.exists(kept));
       RaftClusterIT.assertEqualHashes(cluster);
       assertEquals(merge ? 23 : 3, Nodes.keys(cluster.node(name)).size());
@@ -257,6 +258,67 @@ final class DamagedFileIT {
       get(cluster.start("n1").ready());
       assertEquals(List.of("acknowledged"), Nodes.keys(cluster.node("n1")));
       assertFalse(Files.exists(cluster.data("n1").resolve("damaged-store")));
+    }
+  }
+
+  /** Has a member find the damage, and waits until it has reported that. */
+  private static StoreDamage find(TestCluster cluster, String name) throws Exception {
+    StoreDamage damage = ((RaftNode) cluster.node(name)).engine.damage();
+    damage.suspect();
+    TestCluster.until("the report", () -> cluster.figures(name).differences() > 0);
+    return damage;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void afterAFalseAlarmEveryMemberHasItsStore(int alarmed) throws Exception {
+    try (TestCluster cluster = filled(3)) {
+      String leader = cluster.leader();
+      String first = cluster.other(leader);
+      List<String> names = List.of(first, cluster.other(leader, first), leader).subList(0, alarmed);
+      List<Path> files = new ArrayList<>();
+      // The leader believes that its store is intact, unless it is alarmed, but can send no copy.
+      Files.createFile(cluster.data(leader).resolve("snapshots"));
+      List<StoreDamage> alarms = new ArrayList<>();
+      for (String name : names.reversed()) {
+        files.add(flipBit(cluster, name, ".sst"));
+        alarms.add(find(cluster, name));
+      }
+      TestCluster.until(
+          "attempts to repair",
+          () -> alarms.stream().allMatch(alarm -> alarm.lasting().toSeconds() > 11));
+      for (Node node : cluster.nodes()) {
+        put(node, "another", "value");
+      }
+
+      for (Path file : files) {
+        flipBit(file.toFile());
+      }
+      TestCluster.until(
+          "the end of the alarms", () -> alarms.stream().allMatch(StoreDamage::hasPassed));
+      RaftClusterIT.assertEqualHashes(cluster);
+      assertTrue(files.stream().allMatch(Files::exists));
+    }
+  }
+
+  @Test
+  void aMemberTakesWritesDuringItsRepairAndHasThemAfterARestart() throws Exception {
+    try (TestCluster cluster = filled(3)) {
+      String name = cluster.follower();
+      Path unused = flipBit(cluster, name, ".sst");
+      StoreDamage damage = find(cluster, name);
+      TestCluster.until(
+          "the repair is near", () -> damage.known().isEmpty() || damage.lasting().toSeconds() > 8);
+      int written = 0;
+      long began = System.nanoTime();
+      while (damage.known().isPresent() && System.nanoTime() - began < TIMEOUT.toNanos()) {
+        put(cluster.node(name), "z" + written++, "value");
+      }
+      awaitRebuilt(cluster, name);
+
+      cluster.stop(name);
+      get(cluster.start(name).ready());
+      assertEquals(20 + written, Nodes.keys(cluster.node(name)).size());
     }
   }
 

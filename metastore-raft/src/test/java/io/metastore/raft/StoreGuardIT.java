@@ -31,7 +31,6 @@ import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.ratis.peer.RatisIds;
-import io.metastore.raft.snapshot.StoreReplacement;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -295,7 +294,7 @@ final class StoreGuardIT {
 
   private static void awaitRebuilt(TestCluster cluster, String name) throws Exception {
     Node wrong = cluster.node(name);
-    Path kept = cluster.data(name).resolve(StoreReplacement.WRONG_STORE);
+    Path kept = cluster.data(name).resolve(StoreFolders.REPLACED);
     TestCluster.until("the wrong store is replaced", () -> Files.exists(kept));
     FileTrees.delete(kept);
     TestCluster.until("clients are served again", () -> wrong.store().alarms().isEmpty());

@@ -137,6 +137,20 @@ public final class ApplyLoop implements AutoCloseable {
     return change.done();
   }
 
+  /**
+   * Runs an action on the apply thread, between two drains. An exception ends the stage.
+   *
+   * @return true once the action has run; false if the stage ends before that
+   */
+  public CompletableFuture<Boolean> runBetweenDrains(Runnable action) {
+    return applyMaintenance(
+        new WriteBatch(),
+        () -> {
+          action.run();
+          return false;
+        });
+  }
+
   /** Returns the size of the commits that are being applied. */
   public Backlog backlog() {
     return new Backlog("commits", commitBytes, StageQueue.BYTES_MAX);

@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /**
  * Engine that can be replaced by another one while readers continue: open views keep the old engine
@@ -46,10 +47,20 @@ public final class ReplaceableEngine implements StorageEngine {
       return references.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
     }
 
-    /** Records a failure, unless this engine was replaced. Returns the failure. */
-    StorageException failed(StorageException failure) {
+    /**
+     * Records a failure, unless this engine was replaced. Returns the failure.
+     *
+     * @param read repeats what has failed, on a later view
+     */
+    StorageException failed(StorageException failure, Consumer<StorageView> read) {
       if (equals(current)) {
-        damage.failed(failure);
+        damage.failed(
+            failure,
+            () -> {
+              try (StorageView later = view()) {
+                read.accept(later);
+              }
+            });
       }
       return failure;
     }
@@ -59,7 +70,7 @@ public final class ReplaceableEngine implements StorageEngine {
         try {
           verification.run();
         } catch (StorageException e) {
-          throw failed(e);
+          throw failed(e, later -> verification.run());
         }
       };
     }
@@ -80,7 +91,7 @@ public final class ReplaceableEngine implements StorageEngine {
       try {
         return view.get(keyspace, key);
       } catch (StorageException e) {
-        throw shared.failed(e);
+        throw shared.failed(e, later -> later.get(keyspace, key));
       }
     }
 
@@ -89,7 +100,7 @@ public final class ReplaceableEngine implements StorageEngine {
       try {
         return view.getPrefix(keyspace, key, length);
       } catch (StorageException e) {
-        throw shared.failed(e);
+        throw shared.failed(e, later -> later.get(keyspace, key));
       }
     }
 
@@ -100,10 +111,18 @@ public final class ReplaceableEngine implements StorageEngine {
 
     @Override
     public Cursor scan(Keyspace keyspace, KeyRange range, ScanDirection direction) {
+      Consumer<StorageView> again =
+          later -> {
+            try (Cursor all = later.scan(keyspace, range, direction)) {
+              while (!Thread.currentThread().isInterrupted() && all.next()) {
+                byte[] unused = all.value();
+              }
+            }
+          };
       try {
-        return new Scan(view.scan(keyspace, range, direction), shared);
+        return new Scan(view.scan(keyspace, range, direction), shared, again);
       } catch (StorageException e) {
-        throw shared.failed(e);
+        throw shared.failed(e, again);
       }
     }
 
@@ -116,13 +135,13 @@ public final class ReplaceableEngine implements StorageEngine {
     }
   }
 
-  private record Scan(Cursor cursor, Shared shared) implements Cursor {
+  private record Scan(Cursor cursor, Shared shared, Consumer<StorageView> again) implements Cursor {
     @Override
     public boolean next() {
       try {
         return cursor.next();
       } catch (StorageException e) {
-        throw shared.failed(e);
+        throw shared.failed(e, again);
       }
     }
 
@@ -136,7 +155,7 @@ public final class ReplaceableEngine implements StorageEngine {
       try {
         return cursor.value();
       } catch (StorageException e) {
-        throw shared.failed(e);
+        throw shared.failed(e, again);
       }
     }
 
@@ -145,7 +164,7 @@ public final class ReplaceableEngine implements StorageEngine {
       try {
         return cursor.valuePrefix(length);
       } catch (StorageException e) {
-        throw shared.failed(e);
+        throw shared.failed(e, again);
       }
     }
 
@@ -198,7 +217,7 @@ public final class ReplaceableEngine implements StorageEngine {
     Shared before = current;
     retired.add(before);
     current = new Shared(next);
-    damage.known().ifPresent(damage::forget);
+    damage.storeReplaced();
     before.close();
     return new Retired(before);
   }

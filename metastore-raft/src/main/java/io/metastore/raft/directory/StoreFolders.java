@@ -1,17 +1,23 @@
 package io.metastore.raft.directory;
 
+import io.metastore.api.file.DurableFiles;
 import io.metastore.api.file.FileTrees;
 import io.metastore.core.backup.store.StoreCheckpoints;
+import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.SealedFile;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Folders of a data directory with files of the storage engine.
@@ -20,13 +26,18 @@ import java.util.stream.Stream;
  *   store/, store-2/, ...   stores; the file "current-store" names the one in use
  *   snapshots/1/, ...       snapshots that other members fetch
  *   incoming/               snapshot that this member fetches
+ *   replaced-store/         last wrong or damaged store, while the disk has room for it
  *   backup-checkpoint-1/    checkpoint that a backup copies
  * </pre>
  *
  * <p>A store that was restored from a snapshot becomes the current one when the file names it, so a
- * partly received one never does. Belongs to one thread at a time.
+ * partly received one never does. One thread at a time may add and choose stores.
  */
 public final class StoreFolders {
+  /** Name of the folder that keeps the last wrong or damaged store for its operator. */
+  public static final String REPLACED = "replaced-store";
+
+  private static final Logger LOG = LoggerFactory.getLogger(StoreFolders.class);
   private static final String FIRST = "store";
   private static final String CURRENT_FILE = "current-store";
   private static final String INCOMING = "incoming";
@@ -113,6 +124,44 @@ public final class StoreFolders {
         FileTrees.delete(entry);
       }
     }
+  }
+
+  /** Keeps the files of a store that was replaced, in place of those of an earlier one. */
+  public void keepReplaced(Path store) throws IOException {
+    FileTrees.delete(directory.resolve(REPLACED));
+    DurableFiles.rename(store, directory.resolve(REPLACED));
+  }
+
+  /** Deletes those files, because the member needs their room. A failure is only logged. */
+  public void dropReplaced() {
+    Path kept = directory.resolve(REPLACED);
+    try {
+      if (Files.isDirectory(kept, LinkOption.NOFOLLOW_LINKS)) {
+        FileTrees.delete(kept);
+        LogLine.warn(LOG)
+            .addKeyValue("folder", kept)
+            .log("replaced store deleted, because the disk needs its room");
+      }
+    } catch (IOException e) {
+      LOG.debug("replaced store not deleted, trying again", e);
+    }
+  }
+
+  /** Returns the size of the stores that come or go beside one. Files may change meanwhile. */
+  public long bytesBeside(Path store) {
+    return children(directory.toFile())
+        .filter(entry -> entry.getName().matches(FIRST + "(-\\d{1,5})?|" + INCOMING))
+        .filter(entry -> !store.endsWith(entry.getName()))
+        .mapToLong(StoreFolders::bytes)
+        .sum();
+  }
+
+  private static long bytes(File entry) {
+    return entry.length() + children(entry).mapToLong(StoreFolders::bytes).sum();
+  }
+
+  private static Stream<File> children(File folder) {
+    return Stream.ofNullable(folder.listFiles()).flatMap(Stream::of);
   }
 
   /** Returns a folder for a new store. It does not exist yet. */

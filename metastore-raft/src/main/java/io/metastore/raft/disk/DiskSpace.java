@@ -40,6 +40,13 @@ public record DiskSpace(String disk, Path path, long totalBytes, long freeBytes,
     return new DiskSpace(disk.name(), disk.path(), folder.getTotalSpace(), freeBytes, storeBytes);
   }
 
+  /** Returns the space after bytes were freed on a disk. Disks of equal size count as one. */
+  public DiskSpace after(DiskSpace freed, long bytes) {
+    return freed.totalBytes == totalBytes
+        ? new DiskSpace(disk, path, totalBytes, freeBytes + bytes, storeBytes)
+        : this;
+  }
+
   private long workingBytes() {
     return Math.min(WORKING_BYTES, totalBytes / 4);
   }

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,6 +72,7 @@ final class EmbeddedNode implements AutoCloseable {
   private final Start start;
   private final TaskScope scope;
   private final CompletableFuture<Void> failure = new CompletableFuture<>();
+  private final AtomicReference<CompletableFuture<Node>> pause;
   private final Set<NodeFeed> feeds = ConcurrentHashMap.newKeySet();
 
   // These two are written by the one task of the scope.
@@ -85,6 +87,7 @@ final class EmbeddedNode implements AutoCloseable {
     this.options = options;
     this.start = start;
     this.run = first;
+    this.pause = new AtomicReference<>(CompletableFuture.completedFuture(first.node()));
     this.scope =
         TaskScope.open(options.member().name() + "/embedded", failure::completeExceptionally);
   }
@@ -120,6 +123,28 @@ final class EmbeddedNode implements AutoCloseable {
     return present.node().equals(stopped)
         ? present.successor()
         : CompletableFuture.completedFuture(present.node());
+  }
+
+  /** Returns the present node after a pause. All callers during a pause share its task. */
+  CompletableFuture<Node> afterPause() {
+    CompletableFuture<Node> own = new CompletableFuture<>();
+    CompletableFuture<Node> shared = pause.updateAndGet(last -> last.isDone() ? own : last);
+    if (own == shared) {
+      try {
+        scope.fork(
+            "pause",
+            () -> {
+              try {
+                TaskScope.pause(RETRY_INTERVAL.toNanos());
+              } finally {
+                own.complete(node());
+              }
+            });
+      } catch (IllegalStateException closed) {
+        own.completeExceptionally(closed);
+      }
+    }
+    return shared;
   }
 
   /** Returns a future that fails if a failure ends the store. */

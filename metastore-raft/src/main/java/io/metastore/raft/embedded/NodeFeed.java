@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stream of an embedded node with one watch. If the node starts again, the watch goes on at the
- * next node, at the first revision whose events it may lack. Thread-safe.
+ * Stream of an embedded node with one watch. If the node starts again or repairs its store, the
+ * watch goes on at the first revision whose events it may lack. Thread-safe.
  */
 final class NodeFeed implements WatchFeed, WatchReceiver {
   private record Attached(Node node, WatchStream stream, CompletableFuture<Void> mayBegin) {}
@@ -34,6 +34,10 @@ final class NodeFeed implements WatchFeed, WatchReceiver {
   // One stream at a time writes these two. The revision is 0 for a watch from now on.
   private volatile long nextRevision;
   private volatile boolean withinRevision;
+
+  // True once the present stream has sent something.
+  private volatile boolean answered;
+
   private volatile boolean closed;
   // Replaced with each stream.
   private volatile NodeMonitor.WatchMeter meter = NodeMonitor.WatchMeter.NONE;
@@ -59,6 +63,7 @@ final class NodeFeed implements WatchFeed, WatchReceiver {
 
   private void attach(Node next) {
     node = next;
+    answered = false;
     ProgramGate gate = ProgramGate.of(next);
     if (gate.restarts()) {
       end(ErrorCode.STOPPED);
@@ -121,6 +126,7 @@ final class NodeFeed implements WatchFeed, WatchReceiver {
   @Override
   public void send(WatchResponse response) {
     withinRevision = response.getFragment();
+    answered = true;
     if (response.getEventsCount() > 0) {
       nextRevision = response.getEventsList().getLast().getKv().getModRevision() + 1;
     } else if (!response.getCreated() || nextRevision == 0) {
@@ -147,19 +153,25 @@ final class NodeFeed implements WatchFeed, WatchReceiver {
       return;
     }
     meter.close();
+    // A store that differs from the majority may have sent wrong events, which the reader must
+    // learn.
+    boolean repairs = reason == ErrorCode.UNHEALTHY || (reason == ErrorCode.CORRUPT && !answered);
     // A failed task may end the stream before the node knows whether it starts again.
-    if (withinRevision || (reason != ErrorCode.STOPPED && !ProgramGate.of(node).restarts())) {
+    if (withinRevision
+        || (!repairs && reason != ErrorCode.STOPPED && !ProgramGate.of(node).restarts())) {
       embedded.feeds().remove(this);
       sink.end(reason);
       return;
     }
+    CompletableFuture<Node> later = repairs ? embedded.afterPause() : embedded.successorOf(node);
     var unused =
-        embedded
-            .successorOf(node)
+        later
             .thenAccept(
                 next -> {
                   ended.set(false);
-                  attach(next);
+                  if (!closed) {
+                    attach(next);
+                  }
                 })
             .exceptionally(
                 failure -> {

@@ -9,9 +9,15 @@ import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.apply.ReplaceableEngine;
+import io.metastore.raft.apply.StoreDamage;
 import io.metastore.raft.disk.DiskSpace;
 import io.metastore.raft.divergence.DivergenceCheck;
+import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.ratis.RatisMembership;
+import io.metastore.raft.snapshot.StoreRepair;
+import io.metastore.raft.snapshot.StoreReplacement;
+import io.metastore.raft.transport.PeerAddress;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -21,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports damaged files, and decides when the member gives up its store (ADR 89). Most of a damaged
- * store is still readable, and no read returns wrong data. So the member serves until it follows a
- * leader with an intact store, and has room for a copy.
+ * Reports damaged files, and has the store repaired (ADR 89). Most of a damaged store is still
+ * readable, and no read returns wrong data. So the member serves until a complete copy takes the
+ * store's place.
  *
  * <p>Belongs to the task of the {@link StoreGuard}.
  */
@@ -38,38 +44,91 @@ public final class DamageResponse {
   /** A voter must have all but so many entries to get the leadership. */
   private static final int LAG_ENTRIES_MAX = 1000;
 
+  /** Watches that meet damage wait this long for a repair to become possible. */
+  private static final Duration WATCH_PATIENCE = Duration.ofMinutes(1);
+
   private final String name;
   private final GuardedMember member;
   private final ReplaceableEngine engine;
   private final DivergenceCheck.Peers peers;
+  private final StoreReplacement replacement;
+  private final StoreRepair repair;
 
   private @Nullable StorageException reported;
   private long reportedNanos;
 
   /** Creates the response of a member. */
   public DamageResponse(
-      String name, GuardedMember member, ReplaceableEngine engine, DivergenceCheck.Peers peers) {
+      String name,
+      GuardedMember member,
+      ReplaceableEngine engine,
+      DivergenceCheck.Peers peers,
+      StoreReplacement replacement,
+      StoreRepair repair) {
+    this.replacement = replacement;
+    this.repair = repair;
     this.name = name;
     this.member = member;
     this.engine = engine;
     this.peers = peers;
+    member.watches().expectRepair(true);
   }
 
-  /** Waits for a time, or until damage is found. Returns the damage if the store must go now. */
+  /**
+   * Waits for a time, or until damage is found. Returns the damage if it is confirmed, and this
+   * member follows an intact leader.
+   */
   Optional<StorageException> await(Duration max) throws InterruptedException {
-    engine.damage().awaitFinding(max);
-    Optional<StorageException> damage = engine.damage().known();
-    if (damage.isEmpty()) {
-      return damage;
+    StoreDamage damage = engine.damage();
+    damage.awaitFinding(max);
+    reportKnown();
+    member.watches().expectRepair(damage.lasting().compareTo(WATCH_PATIENCE) < 0);
+    if (!damage.isConfirmed()) {
+      return Optional.empty();
     }
-    report(damage.get());
     if (member.log().status().isLeader()) {
       handOver();
     }
     ConsensusStatus status = member.log().status();
-    boolean replaceable =
-        status.hasLeader() && !status.isLeader() && hasRoom() && isIntact(status.leaderId());
-    return replaceable ? engine.damage().known() : Optional.empty();
+    boolean follows = status.hasLeader() && !status.isLeader() && isIntact(status.leaderId());
+    return follows ? damage.known() : Optional.empty();
+  }
+
+  /** Tries to replace the store by a copy of the leader's. Returns true if it is replaced. */
+  boolean repair() throws InterruptedException {
+    Optional<PeerAddress> leader = member.ratis().target(member.log().status().leaderId());
+    if (!hasRoom()) {
+      long unused = replacement.freeRoom();
+    }
+    if (leader.isEmpty() || !hasRoom()) {
+      return false;
+    }
+    member.watches().expectRepair(true);
+    try {
+      repair.run(leader.get(), engine.damage()::isConfirmed);
+      return true;
+    } catch (IOException e) {
+      LogLine.warn(LOG)
+          .addKeyValue("name", name)
+          .addKeyValue("because", FileErrors.describeRootCause(e))
+          .log("store not replaced, the member goes on with it");
+      return false;
+    }
+  }
+
+  /** Returns true if the other voters have an intact majority, so that this member may stop. */
+  boolean isDispensable() throws InterruptedException {
+    long self = member.log().status().memberId();
+    int lead = 0;
+    for (Member voter : new RatisMembership(member.ratis()).voters()) {
+      lead += voter.getID() != self && isIntact(voter.getID()) ? 1 : -1;
+    }
+    return lead > 0;
+  }
+
+  /** Returns true if the last damage has passed by itself. */
+  boolean hasPassed() {
+    return engine.damage().hasPassed();
   }
 
   /** Reports the damage, if there is any. */

@@ -7,13 +7,13 @@ import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.apply.ReplaceableEngine;
 import io.metastore.raft.apply.StoreDamage;
 import java.time.Duration;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Task that verifies the engine's files, so that damage is found while other members still have
- * intact data (ADR 89). It works slowly, unless damage is suspected.
+ * intact data (ADR 89). It works slowly, unless damage is suspected. It also repeats a read that
+ * has met damage, to tell a passing failure from a lasting one.
  */
 public final class FileVerifier {
   private static final Logger LOG = LoggerFactory.getLogger(FileVerifier.class);
@@ -25,6 +25,11 @@ public final class FileVerifier {
 
   /** Length of the pause after a step, as a multiple of the step's time. */
   private static final int PAUSE_FACTOR = 49;
+
+  /** Likewise for the pause after a repeated read. */
+  private static final int REPEAT_PAUSE_FACTOR = 9;
+
+  private static final Duration REPEAT_PAUSE_MIN = Duration.ofSeconds(1);
 
   private final String name;
   private final ReplaceableEngine engine;
@@ -53,11 +58,26 @@ public final class FileVerifier {
     long dueNanos = System.nanoTime();
     while (true) {
       boolean urgent = damage.awaitSuspicion(soon.toNanos());
-      Optional<StorageException> before = damage.known();
-      if ((urgent || before.isPresent() || System.nanoTime() - dueNanos >= 0) && verify(urgent)) {
-        before.ifPresent(damage::forget);
+      repeatFailedRead();
+      if ((urgent || System.nanoTime() - dueNanos >= 0) && verify(urgent)) {
         dueNanos = System.nanoTime() + INTERVAL.toNanos();
       }
+    }
+  }
+
+  /** Repeats the read that has met damage until it works, or the store is replaced. */
+  private void repeatFailedRead() throws InterruptedException {
+    Pace pace = new Pace(REPEAT_PAUSE_FACTOR, Duration.ZERO);
+    long tookNanos = 0;
+    while (damage.known().isPresent()) {
+      TaskScope.pause(Math.max(REPEAT_PAUSE_MIN.toNanos(), pace.pauseNanos(tookNanos)));
+      long began = System.nanoTime();
+      if (damage.readAgain()) {
+        LogLine.info(LOG)
+            .addKeyValue("name", name)
+            .log("the read that had failed works again, verifying the store");
+      }
+      tookNanos = System.nanoTime() - began;
     }
   }
 
@@ -79,8 +99,12 @@ public final class FileVerifier {
       }
       if (urgent) {
         TaskScope.pause(1); // ends the round of a member that stops
+        if (damage.known().isPresent()) {
+          return false;
+        }
       } else if (damage.awaitSuspicion(pace.pauseNanos(System.nanoTime() - began))) {
-        return verify(true);
+        damage.suspect(); // for the next round, which begins at once
+        return false;
       }
     }
     return true;

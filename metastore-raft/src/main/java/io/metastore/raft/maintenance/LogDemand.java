@@ -6,15 +6,17 @@ import io.metastore.raft.apply.LogRetention;
 import io.metastore.raft.archive.Archiver;
 import io.metastore.raft.disk.MemberDisks;
 import io.metastore.raft.ratis.RatisRaftLog;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Demand of other members and of the archive for this member's log. */
+/** Demand of other members, of a repair and of the archive for this member's log. */
 public record LogDemand(
     RatisRaftLog log,
     Flusher flusher,
     StorageEngine engine,
     @Nullable Archiver archiver,
-    MemberDisks disks) {
+    MemberDisks disks,
+    LongSupplier repair) {
   /** Returns the rule for the part of the log that the store no longer needs. */
   public LogRetention retention() {
     return new LogRetention(
@@ -30,7 +32,7 @@ public record LogDemand(
    * while it catches up by a snapshot, and only while the disks have enough room.
    */
   private long neededByAnswering() {
-    long followers = log.lowestMatchIndexOfActiveFollowers();
+    long followers = Math.min(log.lowestMatchIndexOfActiveFollowers(), repair.getAsLong());
     long replicas = log.lowestMatchIndexOfRecoveringReplicas();
     return replicas < followers && !isSpaceScarce() ? replicas : followers;
   }

@@ -20,6 +20,7 @@ import io.metastore.raft.log.Followers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 
 /**
@@ -39,14 +40,21 @@ public final class SpaceGuard implements SpaceAlarm.Cluster {
   private final MetadataStore store;
   private final StorageEngine engine;
   private final Flusher flusher;
+  private final LongSupplier freeRoom;
 
-  /** Creates the guard of a member without starting it. */
+  /**
+   * Creates the guard of a member without starting it.
+   *
+   * @param freeRoom deletes a replaced store, and returns the bytes that a replacement has borrowed
+   */
   public SpaceGuard(
       String name,
       GuardedMember parts,
       MetadataStore store,
       StorageEngine engine,
-      Flusher flusher) {
+      Flusher flusher,
+      LongSupplier freeRoom) {
+    this.freeRoom = freeRoom;
     this.name = name;
     this.parts = parts;
     this.store = store;
@@ -78,13 +86,17 @@ public final class SpaceGuard implements SpaceAlarm.Cluster {
     SpaceAlarm alarm = new SpaceAlarm(name, this);
     EarlyFlushes flushes = new EarlyFlushes(LogRetention.FLUSHES_MAX, System.nanoTime());
     while (true) {
+      long borrowedBytes =
+          parts.disks().areScarce(engine.sizes().totalBytes()) ? freeRoom.getAsLong() : 0;
       List<DiskSpace> disks =
           List.of(
               measure(parts.disks().store(), engine.sizes().totalBytes(), store),
               measure(parts.disks().log(), 0, log));
       long now = System.nanoTime();
       warning.update(disks, now);
-      alarm.update(disks, now);
+      // A second store on one member must not stop the puts of the whole cluster.
+      alarm.update(
+          disks.stream().map(disk -> disk.after(disks.getFirst(), borrowedBytes)).toList(), now);
       if (flushes.isDue(disks, flusher.loggedBytes(), flusher.unflushedBytes(), now)) {
         flusher.request();
       }

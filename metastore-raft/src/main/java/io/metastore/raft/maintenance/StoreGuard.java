@@ -5,6 +5,7 @@ import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
+import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.divergence.Divergence;
 import io.metastore.raft.divergence.DivergenceCheck;
 import io.metastore.raft.divergence.HashSchedule;
@@ -23,7 +24,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * member's store to be wrong, clients no longer see it, and the member replaces it by a snapshot of
  * the leader's, or ends. A file in the data directory remembers this, also for the next start.
  *
- * <p>A store with damaged files is replaced in the same way, but without that file. If the damage
- * stops the member first, the next start gives the store up, see {@link DamageMark}.
+ * <p>A store with damaged files serves until {@link DamageResponse} has a copy. If the damage stops
+ * the member first, the next start replaces the store like a wrong one, see {@link DamageMark}.
  *
  * <p>Runs as one task.
  */
@@ -100,15 +100,20 @@ public final class StoreGuard {
   private void run() throws InterruptedException {
     boolean goesOn = true;
     if (Files.exists(mark)) {
-      goesOn = handle(null);
+      goesOn = handleWrongStore();
     } else if (parts.views().isDistrusted()) { // The start has found damage.
       damage.reportKnown();
       goesOn = rebuild();
     }
     while (goesOn) {
       StorageException found = damage.await(options.interval()).orElse(null);
-      if (found != null || check()) {
-        goesOn = handle(found);
+      if (found != null && !options.rebuild() && damage.isDispensable()) {
+        failed.accept(found);
+        goesOn = false;
+      } else if (found != null && options.rebuild() && damage.repair()) {
+        replaced();
+      } else if (check()) {
+        goesOn = handleWrongStore();
       }
     }
   }
@@ -144,24 +149,16 @@ public final class StoreGuard {
     return found.wrongHere();
   }
 
-  /**
-   * Keeps clients from the store, and replaces it. Returns false if the member ends instead.
-   *
-   * @param found the damage; null if the store differs from that of the majority
-   */
-  private boolean handle(@Nullable StorageException found) throws InterruptedException {
+  /** Keeps clients from the store, and replaces it. Returns false if the member ends instead. */
+  private boolean handleWrongStore() throws InterruptedException {
     parts.views().distrust(true);
     parts.watches().distrusted();
     try {
-      if (found == null) {
-        Files.writeString(mark, "The store of this member differs from that of the majority.\n");
-      }
+      Files.writeString(mark, "The store of this member differs from that of the majority.\n");
       if (!options.rebuild()) {
-        throw found != null
-            ? found
-            : new StorageException(
-                "the store differs from that of the majority; start with --on-corruption=rebuild to"
-                    + " replace it by a snapshot of the leader's");
+        throw new StorageException(
+            "the store differs from that of the majority; start with --on-corruption=rebuild to"
+                + " replace it by a snapshot of the leader's");
       }
     } catch (IOException | RuntimeException | Error e) {
       failed.accept(e);
@@ -174,30 +171,44 @@ public final class StoreGuard {
   private boolean rebuild() throws InterruptedException {
     try {
       while (parts.log().status().isLeader()) {
+        requireReason();
         parts.membership().transferLeadership(HANDOVER_MAX);
         TaskScope.pause(STEP_INTERVAL.toNanos());
       }
       replacement.keepPresentStore();
       StoreRebuild rebuild = StoreRebuild.begin(parts.ratis().division());
       while (!rebuild.step(source().orElse(null))) {
+        requireReason();
         TaskScope.pause(STEP_INTERVAL.toNanos());
       }
-      hashes.forget();
-      tables.forget();
+      replaced();
       Files.deleteIfExists(mark);
       Files.deleteIfExists(mark.resolveSibling(DamageMark.FILE));
       parts.views().distrust(false);
-      LogLine.info(LOG)
-          .addKeyValue("name", name)
-          .addKeyValue("revision", parts.views().state().revision())
-          .addKeyValue("wrong-store", mark.resolveSibling(StoreReplacement.WRONG_STORE))
-          .log("store rebuilt from the leader's");
+
       return true;
     } catch (IOException | RuntimeException | Error e) {
       // The store is wrong, and a rebuild that is half done cannot begin again.
       failed.accept(e);
       return false;
     }
+  }
+
+  /** Ends a rebuild after a false alarm, in which all members may be waiting for a copy. */
+  private void requireReason() throws IOException {
+    if (damage.hasPassed() && !Files.exists(mark)) {
+      throw new IOException("the store is readable again, and the next start will use it");
+    }
+  }
+
+  private void replaced() {
+    hashes.forget();
+    tables.forget();
+    LogLine.info(LOG)
+        .addKeyValue("name", name)
+        .addKeyValue("revision", parts.views().state().revision())
+        .addKeyValue("wrong-store", mark.resolveSibling(StoreFolders.REPLACED))
+        .log("store rebuilt from the leader's");
   }
 
   /** Returns the address of the leader, after this member has given up the leadership. */

@@ -12,6 +12,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * Fetches of snapshots that the log requests. They run one at a time, and the log may drop the
  * newest. A fetch that cannot succeed fails the scope, and so stops the member.
  *
- * <p>Thread-safe; no method blocks.
+ * <p>Thread-safe; only {@link #fetchAndUse} blocks.
  */
 final class SnapshotFetches {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotFetches.class);
@@ -154,6 +155,35 @@ final class SnapshotFetches {
         .addKeyValue("pause-ms", pause.toMillis())
         .log("snapshot not received, the leader will offer it again");
     LOG.debug("snapshot not received", failure);
+  }
+
+  /** Use of a fetched store. */
+  @FunctionalInterface
+  interface Use {
+    /** Uses the store. {@code awaited} returns true while a fetch of the log waits for its turn. */
+    void run(SnapshotInstaller.Installed store, BooleanSupplier awaited)
+        throws IOException, InterruptedException;
+  }
+
+  /**
+   * Fetches and uses a snapshot that the log has not requested, on the calling thread. Removes it
+   * afterwards, unless it has become the member's store.
+   */
+  void fetchAndUse(SnapshotInstaller installer, PeerAddress from, Use use)
+      throws IOException, InterruptedException, StartException {
+    fetching.lockInterruptibly();
+    try {
+      if (installer.hasStore() || installer.hasUnfinished()) {
+        throw new IOException("the member is installing another snapshot");
+      }
+      try {
+        use.run(installer.fetch(from, 0), fetching::hasQueuedThreads);
+      } finally {
+        installer.discard();
+      }
+    } finally {
+      fetching.unlock();
+    }
   }
 
   /** Drops the newest snapshot: interrupts its fetch, or discards it if it is complete. */

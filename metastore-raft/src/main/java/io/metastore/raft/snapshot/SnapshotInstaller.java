@@ -30,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -253,7 +254,10 @@ public final class SnapshotInstaller {
     return download;
   }
 
-  private static void requireRoom(Path folder, long bytes) throws IOException {
+  private void requireRoom(Path folder, long bytes) throws IOException {
+    if (folder.toFile().getUsableSpace() < bytes) {
+      folders.dropReplaced();
+    }
     long freeBytes = folder.toFile().getUsableSpace();
     // A file system that does not tell its size reports 0.
     if (freeBytes < bytes && folder.toFile().getTotalSpace() > 0) {
@@ -316,8 +320,25 @@ public final class SnapshotInstaller {
       throw new IllegalStateException(
           "the snapshot ends at entry " + ends + ", before the store at " + before.appliedIndex());
     }
+    // First, because the store must stay even if the file that names it cannot be synced.
+    current.set(snapshot);
+    ready.set(null);
     folders.makeCurrent(snapshot.directory());
-    current.set(ready.getAndSet(null));
+  }
+
+  /** Records that the received store has applied further entries, durably. */
+  void advanced(StoreState state) {
+    Installed received = Objects.requireNonNull(ready.get());
+    ready.set(new Installed(received.engine(), state, received.directory()));
+  }
+
+  /** Returns true if a received store waits for its installation. */
+  boolean hasStore() {
+    return ready.get() != null || current.get() != null;
+  }
+
+  StoreFolders folders() {
+    return folders;
   }
 
   /** Returns the store that {@link #makeCurrent} has chosen, once. */

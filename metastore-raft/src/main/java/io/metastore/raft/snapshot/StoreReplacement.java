@@ -1,6 +1,5 @@
 package io.metastore.raft.snapshot;
 
-import io.metastore.api.file.DurableFiles;
 import io.metastore.api.file.FileTrees;
 import io.metastore.core.apply.StateMachine;
 import io.metastore.core.compact.Compactor;
@@ -9,8 +8,10 @@ import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.apply.Flusher;
 import io.metastore.raft.apply.ReplaceableEngine;
+import io.metastore.raft.options.StartException;
 import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,9 +28,6 @@ import org.slf4j.LoggerFactory;
 public final class StoreReplacement {
   private static final Logger LOG = LoggerFactory.getLogger(StoreReplacement.class);
 
-  /** Name of the folder that keeps the last store with wrong contents. */
-  public static final String WRONG_STORE = "replaced-store";
-
   /** Parts that follow the contents of the store. They get the new contents in this order. */
   public record Parts(
       ReplaceableEngine engine, StateMachine stateMachine, Compactor compactor, Flusher flusher) {}
@@ -41,8 +39,8 @@ public final class StoreReplacement {
   private final Runnable fellBehind;
   // True if the files of the present store must be kept when it is replaced.
   private final AtomicBoolean keeps = new AtomicBoolean();
-  // Folder of the engine's files. Used by the apply thread only.
-  private Path folder;
+  // Folder of the engine's files. Written by the apply thread only.
+  private volatile Path folder;
 
   /**
    * Creates the replacement.
@@ -78,6 +76,24 @@ public final class StoreReplacement {
     return fetches.start(installer, leader, indexMin);
   }
 
+  /** See {@link SnapshotFetches#fetchAndUse}. */
+  void fetchAndUse(PeerAddress from, SnapshotFetches.Use use)
+      throws IOException, InterruptedException, StartException {
+    fetches.fetchAndUse(installer, from, use);
+  }
+
+  /**
+   * Frees the room of the last replaced store. Any thread may call this.
+   *
+   * @return the further bytes that will be free when a running replacement has ended
+   */
+  public long freeRoom() {
+    // In this order, because a store may be renamed meanwhile.
+    long beside = installer.folders().bytesBeside(folder);
+    installer.folders().dropReplaced();
+    return Math.min(beside, parts.engine().sizes().totalBytes());
+  }
+
   /** Drops the newest snapshot. */
   public void drop() {
     fetches.drop(installer);
@@ -105,13 +121,26 @@ public final class StoreReplacement {
     return snapshot.state();
   }
 
+  /** Takes the last two steps for a snapshot that has caught up to the store's state. */
+  void installAt(StoreState state) {
+    installer.advanced(state);
+    keepPresentStore();
+    try {
+      makeCurrent();
+      var unused = install();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** Keeps the files of the present store when it is replaced, because its contents are wrong. */
   public void keepPresentStore() {
     keeps.set(true);
   }
 
   private void replaceBy(SnapshotInstaller.Installed snapshot) {
-    Disposal disposal = keeps.getAndSet(false) ? StoreReplacement::keep : FileTrees::delete;
+    Disposal disposal =
+        keeps.getAndSet(false) ? installer.folders()::keepReplaced : FileTrees::delete;
     ReplaceableEngine.Retired before = parts.engine().replace(snapshot.engine());
     parts.stateMachine().reload();
     parts.compactor().storeReplaced(snapshot.state());
@@ -135,13 +164,6 @@ public final class StoreReplacement {
     } catch (IOException e) {
       LOG.warn("replaced store not removed, the next start will remove it", e);
     }
-  }
-
-  /** Keeps the files of a wrong store for its operator, in place of those of an earlier one. */
-  private static void keep(Path folder) throws IOException {
-    Path kept = folder.resolveSibling(WRONG_STORE);
-    FileTrees.delete(kept);
-    DurableFiles.rename(folder, kept);
   }
 
   /** Disposal of the files of a replaced store. */

@@ -398,6 +398,11 @@ final class BufferedStream implements ServedWatchStream {
         });
   }
 
+  /** Ends the stream, because its next events are in a damaged file. */
+  void endAtDamage() {
+    end(hub.reasonAtDamage());
+  }
+
   @Override
   public void close() {
     locked(this::discard);

@@ -1,6 +1,5 @@
 package io.metastore.core.watch;
 
-import io.metastore.api.error.ErrorCode;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.message.Event;
@@ -118,7 +117,7 @@ final class CatchUp {
   /** Serves each watcher alone, so that damage ends only the streams that need the block. */
   private void serveAroundDamage(List<LaggingWatcher> behind) throws InterruptedException {
     if (behind.size() == 1) {
-      behind.getFirst().watch.stream().end(ErrorCode.CORRUPT);
+      behind.getFirst().watch.stream().endAtDamage();
       return;
     }
     for (LaggingWatcher one : behind) {

@@ -1,6 +1,5 @@
 package io.metastore.core.watch;
 
-import io.metastore.api.error.ErrorCode;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.mvcc.PublishedView;
@@ -105,7 +104,7 @@ final class Senders {
       if (!e.isDamage()) {
         throw e;
       }
-      large.watch().stream().end(ErrorCode.CORRUPT);
+      large.watch().stream().endAtDamage();
     }
     TaskScope.pause(CatchUp.PAUSE_NANOS);
     return null;

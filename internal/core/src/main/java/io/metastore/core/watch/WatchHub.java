@@ -53,6 +53,9 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
   private final ReentrantLock starting = new ReentrantLock();
   private volatile long latest;
   private volatile boolean closed;
+
+  // Written by the guard of the store.
+  private volatile ErrorCode reasonAtDamage = ErrorCode.CORRUPT;
   // True if a stream may wait for room before it takes its next request.
   private volatile boolean requestsWait;
 
@@ -225,6 +228,15 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
   /** Ends every stream, because the store of this member is wrong. Clients go to another member. */
   public void distrusted() {
     streams.forEach(stream -> stream.end(ErrorCode.CORRUPT));
+  }
+
+  /** Sets whether a stream that meets a damaged file ends in a way that lets its client resume. */
+  public void expectRepair(boolean soon) {
+    reasonAtDamage = soon ? ErrorCode.UNHEALTHY : ErrorCode.CORRUPT;
+  }
+
+  ErrorCode reasonAtDamage() {
+    return reasonAtDamage;
   }
 
   // Methods for the other classes of this package.

@@ -54,11 +54,11 @@ final class RollingUpgradeIT {
   @Test
   @Tag("essential")
   void clusterRollsForwardAndBackUntilItIsFinalized() throws Exception {
-    upgradeFrom(Releases.PREVIOUS, 5);
+    upgradeFrom(Releases.PREVIOUS, 6);
   }
 
   @ParameterizedTest
-  @CsvSource({"0.3.0, 5", "0.2.0, 4", "0.1.0, 3", "0.0.2, 2"})
+  @CsvSource({"0.4.0, 5", "0.3.0, 5", "0.2.0, 4", "0.1.0, 3", "0.0.2, 2"})
   @Tag("old-releases")
   void clusterOfAnOlderReleaseRollsToo(String release, int version) throws Exception {
     upgradeFrom(release, version);

@@ -58,6 +58,7 @@ final class StoredDataIT {
     assertTrue(fixtures().contains(new Fixture("format-3", "rocksdb")));
     assertTrue(fixtures().contains(new Fixture("format-4", "rocksdb")));
     assertTrue(fixtures().contains(new Fixture("format-5", "rocksdb")));
+    assertTrue(fixtures().contains(new Fixture("format-6", "rocksdb")));
   }
 
   @ParameterizedTest

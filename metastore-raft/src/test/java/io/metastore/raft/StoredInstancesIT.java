@@ -21,7 +21,8 @@ final class StoredInstancesIT {
   @TempDir private Path temp;
 
   static List<Fixture> fixtures() {
-    return List.of(new Fixture("automatic-0.4.0", "rocksdb"));
+    return List.of(
+        new Fixture("automatic-0.4.0", "rocksdb"), new Fixture("automatic-0.5.0", "rocksdb"));
   }
 
   @ParameterizedTest

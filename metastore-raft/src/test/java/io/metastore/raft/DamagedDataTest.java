@@ -45,8 +45,8 @@ final class DamagedDataTest {
   /** Files that only serve to detect damage of others. */
   private static final Pattern CHECKS = Pattern.compile("log-mark|FLUSHED");
 
-  /** Files of the log whose contents are also in the store or in the rest of the log. */
-  private static final Pattern THERE_TWICE = Pattern.compile("log_0-.*|raft-meta\\.conf");
+  /** File whose contents are also in the log. */
+  private static final Pattern THERE_TWICE = Pattern.compile("raft-meta\\.conf");
 
   @TempDir private Path temp;
 
@@ -94,6 +94,7 @@ final class DamagedDataTest {
     boolean harmless =
         NEVER_READ.matcher(file).matches()
             || file.equals("log-mark")
+            || file.startsWith("log_0-")
             || (damage == Damage.MISSING
                 && (CHECKS.matcher(file).matches() || THERE_TWICE.matcher(file).matches()));
     return harmless ? ALL_THERE : REFUSED;

@@ -14,6 +14,7 @@ import io.metastore.api.storage.StorageException;
 import io.metastore.core.keyindex.KeyIndexPass;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.MemberReport;
+import io.metastore.core.message.RangeRequest;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.Failures;
 import io.metastore.core.task.TaskScope;
@@ -31,7 +32,11 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
@@ -319,6 +324,67 @@ final class DamagedFileIT {
       cluster.stop(name);
       get(cluster.start(name).ready());
       assertEquals(20 + written, Nodes.keys(cluster.node(name)).size());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSalvageHasEveryKeyThatItDoesNotReport(boolean writeMeetsDamage) throws Exception {
+    try (TestCluster cluster = filled(1)) {
+      Path unused = flipBit(cluster, "n1", ".sst");
+      Node node = cluster.node("n1");
+      put(node, "acknowledged", "value");
+      Set<String> expected = new TreeSet<>(Set.of("acknowledged"));
+      String unreadable = "";
+      for (int n = 0; n < 20; n++) {
+        var read = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key-" + n)).build();
+        if (get(node.store().range(read, TIMEOUT).handle((found, failure) -> failure == null))) {
+          expected.add("key-" + n);
+        } else {
+          unreadable = "key-" + n;
+        }
+      }
+      if (writeMeetsDamage) {
+        var lost = Nodes.putAsync(node, unreadable, "new");
+        awaitStop(cluster, "n1");
+        assertTrue(lost.isCompletedExceptionally());
+        expected.add(unreadable);
+      } else {
+        cluster.stop("n1");
+      }
+
+      Salvaged salvaged = Salvaged.from(cluster.data("n1"), temp);
+      assertEquals(expected, salvaged.keys());
+      assertEquals("the key " + unreadable, salvaged.missing().getFirst());
+      assertEquals(writeMeetsDamage ? 2 : 1, salvaged.missing().size(), salvaged::toString);
+    }
+  }
+
+  @Test
+  void membersThatAFalseAlarmHasStoppedGoOnWithTheirStores() throws Exception {
+    try (TestCluster cluster = filled(3)) {
+      Map<String, Path> files = new TreeMap<>();
+      for (String name : List.of("n1", "n2", "n3")) {
+        cluster.stop(name);
+        files.put(name, flipBit(cluster, name, ".sst"));
+        Files.createFile(cluster.data(name).resolve("damaged-store"));
+      }
+      for (String name : files.keySet()) {
+        assertTrue(((RaftNode) cluster.start(name)).views.isDistrusted());
+      }
+      for (Map.Entry<String, Path> file : files.entrySet()) {
+        flipBit(file.getValue().toFile());
+        Node node = cluster.node(file.getKey());
+        Exception end = assertThrows(ExecutionException.class, () -> get(node.terminated()));
+        assertTrue(end.toString().contains("readable again"), end::toString);
+        cluster.stop(file.getKey());
+      }
+      for (String name : files.keySet()) {
+        cluster.start(name);
+      }
+      cluster.awaitReady();
+      RaftClusterIT.assertEqualHashes(cluster);
+      assertEquals(20, Nodes.keys(cluster.node("n1")).size());
     }
   }
 

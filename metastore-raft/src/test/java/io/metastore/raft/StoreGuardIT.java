@@ -74,6 +74,32 @@ final class StoreGuardIT {
     }
   }
 
+  @Test
+  void membersThatAllDifferKeepTheirStores() throws Exception {
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 3)) {
+      List<String> names = List.of("n1", "n2", "n3");
+      Node writer = cluster.node(cluster.leader());
+      fillWindow(writer);
+      put(writer, "damaged", "value");
+      for (String name : names) {
+        assertTrue(cluster.node(name).awaitReady(TIMEOUT));
+        damage((RaftNode) cluster.node(name), 1 + names.indexOf(name));
+      }
+      var all =
+          DeleteRangeRequest.newBuilder()
+              .setKey(ByteString.copyFrom(DAMAGED))
+              .setRangeEnd(ByteString.copyFromUtf8("e"));
+      get(writer.store().deleteRange(all.build(), TIMEOUT));
+      fillWindow(writer);
+
+      for (String name : names) {
+        TestCluster.until("the report", () -> cluster.figures(name).differences() > 0);
+        put(cluster.node(name), "through-it", name);
+        assertFalse(Files.exists(cluster.data(name).resolve("store-2")));
+      }
+    }
+  }
+
   private static void rebuild(TestCluster cluster, String name) throws Exception {
     RaftNode wrong = (RaftNode) cluster.node(name);
     int before = cluster.figures(name).differences();
@@ -306,10 +332,14 @@ final class StoreGuardIT {
 
   /** Changes the value of a key behind the back of the state machine. */
   private static void damage(RaftNode node) throws Exception {
+    damage(node, 1);
+  }
+
+  private static void damage(RaftNode node, int bits) throws Exception {
     WriteBatch batch = new WriteBatch();
     try (PublishedView view = node.views.acquire()) {
       byte[] record = view.view().get(Keyspace.CURRENT, DAMAGED).orElseThrow().clone();
-      record[record.length - 1] ^= 1;
+      record[record.length - 1] ^= (byte) bits;
       batch.put(Keyspace.CURRENT, DAMAGED, record);
     }
     assertTrue(get(node.applyLoop.applyMaintenance(batch, () -> true)));

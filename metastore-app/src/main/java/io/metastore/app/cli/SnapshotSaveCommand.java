@@ -1,6 +1,9 @@
 package io.metastore.app.cli;
 
+import io.metastore.api.Bytes;
 import io.metastore.api.ConnectOptions;
+import io.metastore.api.file.FileTrees;
+import io.metastore.api.storage.StorageException;
 import io.metastore.app.config.ConfigException;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.plugin.StorageEngines;
@@ -9,6 +12,7 @@ import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.snapshot.SnapshotFile;
 import io.metastore.backup.snapshot.SnapshotFormat;
 import io.metastore.client.RemoteSnapshot;
+import io.metastore.core.task.Failures;
 import io.metastore.protocol.file.NewFile;
 import io.metastore.raft.backup.LoadedStore;
 import io.metastore.raft.backup.StoppedMember;
@@ -18,12 +22,15 @@ import io.metastore.tools.ProgressLine;
 import io.metastore.tools.SnapshotFigures;
 import io.metastore.tools.SnapshotFormats;
 import io.metastore.tools.context.AccessFlags;
+import io.metastore.tools.terminal.SafeText;
 import io.metastore.tools.terminal.StandardStreams;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +71,13 @@ final class SnapshotSaveCommand implements Callable<Integer> {
   private List<String> dataDirectory = List.of();
 
   @Option(
+      names = "--salvage",
+      description =
+          "With --data-dir: save all readable keys of damaged data, without their history, and list"
+              + " what is missing.")
+  private boolean salvage;
+
+  @Option(
       names = "--format",
       paramLabel = "<format>",
       defaultValue = "metastore",
@@ -102,6 +116,10 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     if (requireCurrent && !dataDirectory.isEmpty()) {
       throw new ParameterException(
           spec.commandLine(), "--require-current needs a running member, not --data-dir");
+    }
+    if (salvage && dataDirectory.isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(), "--salvage needs the --data-dir of a stopped member");
     }
     try (NewFile saved = NewFile.begin(file, overwrite)) {
       if (dataDirectory.isEmpty()) {
@@ -161,9 +179,36 @@ final class SnapshotSaveCommand implements Callable<Integer> {
             StorageEngines.installed(config)
                 .named(StoppedMember.engineName(directory), directory.toString()),
             Map.of());
+    if (salvage) {
+      salvage(directory, engine, to);
+      return;
+    }
     try (StoppedMember stopped = StoppedMember.open(directory, engine)) {
       write(stopped.contents(), to);
+    } catch (StartException | StorageException e) {
+      if (Failures.isDamage(e)
+          || (e instanceof StartException refused && refused.kind() == StartException.Kind.DATA)) {
+        spec.commandLine()
+            .getErr()
+            .println("metastore: add --salvage to save what is still readable");
+      }
+      throw e;
     }
+  }
+
+  private void salvage(Path directory, EngineOptions engine, NewFile to)
+      throws StartException, IOException {
+    List<String> missing = new ArrayList<>();
+    Path scratch = Files.createTempDirectory(to.folder(), "metastore-salvage");
+    try (StoppedMember readable =
+        StoppedMember.salvage(
+            directory, engine, scratch, key -> SafeText.key(Bytes.copyOf(key)), missing::add)) {
+      write(readable.contents(), to);
+    } finally {
+      FileTrees.delete(scratch);
+    }
+    missing.add(missing.isEmpty() ? "only the history" : "the history");
+    missing.forEach(what -> spec.commandLine().getErr().println("metastore: missing: " + what));
   }
 
   private void write(BackupSource backup, NewFile to) throws IOException {

@@ -1,6 +1,7 @@
 package io.metastore.app.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -18,6 +19,7 @@ import io.metastore.core.message.PutRequest;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.TestThread;
 import io.metastore.testkit.network.FreePorts;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,7 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -74,6 +77,30 @@ final class FullDiskIT {
               + directory
               + " \\(tmpfs\\)\" free-mb=\\d+ size-mb="
               + DISK_MEGABYTES);
+    }
+  }
+
+  @Test
+  void aReplacedStoreGivesWayBeforePutsAreRefused() throws Exception {
+    Path directory = folder.resolve("disk");
+    Optional<SmallDisk> mounted = SmallDisk.mount(directory, DISK_MEGABYTES);
+    assumeTrue(mounted.isPresent(), "a file system of its own needs root, and unshare and nsenter");
+    try (SmallDisk disk = mounted.orElseThrow();
+        ServerProcess server =
+            ServerProcess.launch(
+                disk.wrapper(),
+                folder,
+                FreePorts.next(),
+                Map.of(),
+                "--data-dir=" + directory.resolve("data"))) {
+      server.awaitServing();
+      Path old = Files.createDirectory(disk.directory().resolve("old"));
+      Files.write(old.resolve("1.sst"), new byte[(DISK_MEGABYTES / 2) << 20]);
+      Path kept = Files.move(old, disk.directory().resolve("data/replaced-store"));
+
+      server.awaitLine("replaced store deleted");
+      assertFalse(Files.exists(kept));
+      assertFalse(server.output().contains("NOSPACE refuses"), server.output());
     }
   }
 

@@ -17,6 +17,8 @@ import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.offline.LogReplay;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Store of a member that does not run, for a backup. It has all writes that the member has
@@ -83,6 +85,37 @@ public final class StoppedMember implements AutoCloseable {
   public static StoppedMember openWithWholeLog(Path dataDirectory, EngineOptions options)
       throws StartException, IOException {
     return open(dataDirectory, options, /* wholeLog= */ true);
+  }
+
+  /**
+   * Opens a copy of all that is readable in damaged data, with all entries of the log.
+   *
+   * @param scratch empty folder for the copy, which the caller deletes after the close
+   * @param names returns a key as text for people
+   * @param missing gets a phrase for each thing that the copy lacks, or may lack
+   */
+  public static StoppedMember salvage(
+      Path dataDirectory,
+      EngineOptions options,
+      Path scratch,
+      Function<byte[], String> names,
+      Consumer<String> missing)
+      throws StartException, IOException {
+    DataDirectory directory = DataDirectory.open(dataDirectory, owner(dataDirectory));
+    try {
+      StorageEngine copy = options.open(scratch);
+      try {
+        new Salvage(directory, names, missing).copy(options, copy);
+        StateMachine store = StateMachine.open(copy, LocalProposals.NONE);
+        return new StoppedMember(directory, copy, store, store.acquire());
+      } catch (IOException | RuntimeException | StartException e) {
+        copy.close();
+        throw e;
+      }
+    } catch (IOException | RuntimeException | StartException e) {
+      directory.close();
+      throw NodeStorage.refusal(dataDirectory, e);
+    }
   }
 
   private static StoppedMember open(Path dataDirectory, EngineOptions options, boolean wholeLog)

@@ -58,7 +58,11 @@ public final class DamageMark {
         StartException.Kind.DATA,
         "data-dir",
         dataDirectory.toString(),
-        "the store is damaged, and " + reason + ": " + damage.getMessage(),
+        "the store is damaged, and "
+            + reason
+            + ": "
+            + damage.getMessage()
+            + "; without either, `metastore snapshot save --salvage --data-dir` saves the readable keys",
         damage);
   }
 }

@@ -112,23 +112,36 @@ public final class LogFiles {
    */
   public static LogFiles read(Path member) throws IOException, StartException {
     Path folder = member.resolve(CURRENT);
+    requireMetadata(folder);
+    return readSegments(folder);
+  }
+
+  /** Checks the files beside the segments. */
+  static void requireMetadata(Path folder) throws IOException, StartException {
     requireWhole(folder.resolve(META));
     if (Files.exists(folder.resolve(CONFIGURATION))) {
       requireWhole(folder.resolve(CONFIGURATION));
     }
-    return readSegments(folder);
   }
 
   /** Reads only the segments in a folder. A missing folder has none. */
   static LogFiles readSegments(Path folder) throws IOException, StartException {
-    List<LogSegmentFile> files;
+    return readSegments(folder, list(folder));
+  }
+
+  /** Returns the segments in a folder, in their order. */
+  static List<LogSegmentFile> list(Path folder) throws IOException {
     try (Stream<Path> paths = Files.exists(folder) ? Files.list(folder) : Stream.empty()) {
-      files =
-          paths
-              .flatMap(path -> LogSegmentFile.of(path).stream())
-              .sorted(Comparator.comparingLong(LogSegmentFile::first))
-              .toList();
+      return paths
+          .flatMap(path -> LogSegmentFile.of(path).stream())
+          .sorted(Comparator.comparingLong(LogSegmentFile::first))
+          .toList();
     }
+  }
+
+  /** Reads some segments as if the folder had no others. */
+  static LogFiles readSegments(Path folder, List<LogSegmentFile> files)
+      throws IOException, StartException {
     long first = files.isEmpty() ? 0 : files.getFirst().first();
     long next = first;
     Last last = null;

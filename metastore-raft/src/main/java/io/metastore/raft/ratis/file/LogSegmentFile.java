@@ -46,6 +46,7 @@ record LogSegmentFile(Path path, long first, long last) {
 
   private static final Pattern NAME = Pattern.compile("log_(?:(\\d+)-(\\d+)|inprogress_(\\d+))");
   private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
+  static final int HEADER_BYTES = HEADER.length;
   private static final int SIZE_BYTES_MAX = 5;
   private static final int CHECKSUM_BYTES = 4;
   private static final int SECTOR_BYTES = 512;
@@ -180,7 +181,7 @@ record LogSegmentFile(Path path, long first, long last) {
   }
 
   /** Returns the end of the record at an offset; -1 if there is no intact record. */
-  private static int wholeRecord(byte[] bytes, int at) {
+  static int wholeRecord(byte[] bytes, int at) {
     long end = end(bytes, at);
     boolean whole =
         end >= 0 && end <= bytes.length && checksum(bytes, at, end) == stored(bytes, end);
@@ -191,7 +192,7 @@ record LogSegmentFile(Path path, long first, long last) {
    * Returns the end of the record at an offset according to its size field. It may be beyond the
    * end of the file; -1 if the size is invalid.
    */
-  private static long end(byte[] bytes, int at) {
+  static long end(byte[] bytes, int at) {
     long size = 0;
     for (int i = 0; i < SIZE_BYTES_MAX; i++) {
       if (at + i == bytes.length) {
@@ -214,6 +215,19 @@ record LogSegmentFile(Path path, long first, long last) {
 
   private static int stored(byte[] bytes, long end) {
     return ByteBuffer.wrap(bytes).getInt((int) end - CHECKSUM_BYTES);
+  }
+
+  /** Returns the index that the bytes at an offset claim as a record; -1 if they begin none. */
+  static long claimedIndex(byte[] bytes, int at) {
+    int tag = at;
+    while (tag < Math.min(bytes.length, at + SIZE_BYTES_MAX) && bytes[tag] < 0) {
+      tag++;
+    }
+    try {
+      return tag + 1 < bytes.length && bytes[tag + 1] == TERM_TAG ? index(bytes, at) : -1;
+    } catch (IOException malformed) {
+      return -1;
+    }
   }
 
   private static long index(byte[] bytes, int at) throws IOException {
@@ -261,7 +275,7 @@ record LogSegmentFile(Path path, long first, long last) {
     return stored == 0;
   }
 
-  private static boolean isZero(byte[] bytes, int from, int to) {
+  static boolean isZero(byte[] bytes, int from, int to) {
     for (int i = from; i < to; i++) {
       if (bytes[i] != 0) {
         return false;

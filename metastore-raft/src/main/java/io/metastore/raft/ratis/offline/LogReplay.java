@@ -5,10 +5,13 @@ import io.metastore.core.apply.EntryGroup;
 import io.metastore.core.apply.StateMachine;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.options.StartException;
+import io.metastore.raft.ratis.file.DamagedLog;
 import io.metastore.raft.ratis.file.LogFiles;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /** Application of a member's log to its store while the member does not run. Stateless. */
 public final class LogReplay {
@@ -40,18 +43,27 @@ public final class LogReplay {
             last,
             entry -> {
               if (entry.hasStateMachineLogEntry()) {
-                int unused =
-                    store.apply(
-                        List.of(
-                            new Commit(
-                                entry.getIndex(),
-                                entry.getTerm(),
-                                EntryGroup.split(
-                                    entry
-                                        .getStateMachineLogEntry()
-                                        .getLogData()
-                                        .asReadOnlyByteBuffer()))));
+                int unused = store.apply(List.of(commit(entry)));
               }
             });
+  }
+
+  /**
+   * Passes the intact entries after an index to a visitor, from a log that may be damaged. Ratis'
+   * own entries become commits without commands.
+   *
+   * @return true if the log ends in something that is no entry
+   */
+  public static boolean forEachIntact(DataDirectory directory, long after, Consumer<Commit> visitor)
+      throws IOException {
+    return new DamagedLog(LogFiles.folder(directory.log(), directory.identity().clusterId()))
+        .forEachIntact(after + 1, entry -> visitor.accept(commit(entry)));
+  }
+
+  private static Commit commit(LogEntryProto entry) {
+    return new Commit(
+        entry.getIndex(),
+        entry.getTerm(),
+        EntryGroup.split(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
   }
 }

@@ -57,6 +57,11 @@ public final class EntrySender extends LogAppenderBase {
   /** Interval at which entries beyond the {@link SendLimit} are tried again. */
   private static final Duration LIMIT_INTERVAL = Duration.ofMillis(5);
 
+  /**
+   * Failed reads of the log in a row, some seconds, after which a snapshot replaces the entries.
+   */
+  private static final int UNREADABLE_MAX = 20;
+
   // Ratis creates a sender only after this member has won its election.
   private final long createdNanos = System.nanoTime();
   private final Peers peers;
@@ -75,6 +80,9 @@ public final class EntrySender extends LogAppenderBase {
   private volatile @Nullable AppendStream stream;
   // Number of failures since the follower's last confirmation.
   private final AtomicInteger failures = new AtomicInteger();
+
+  // Belongs to the sender's thread.
+  private int unreadable;
 
   public EntrySender(
       RaftServer.Division division,
@@ -283,6 +291,12 @@ public final class EntrySender extends LogAppenderBase {
           .addKeyValue("follower", MemberIds.hex(RatisIds.member(getFollowerId())))
           .addKeyValue("because", e.toString())
           .log("log entries not sent, trying again");
+    }
+    unreadable = e instanceof RaftLogIOException && failures.get() > 0 ? unreadable + 1 : 0;
+    if (unreadable >= UNREADABLE_MAX && notices.replaceUnreadable()) {
+      LogLine.warn(LOG)
+          .addKeyValue("because", e.toString())
+          .log("the log is unreadable, so a follower gets a snapshot instead");
     }
     LOG.debug("{} failed", this, e);
     countFailure();

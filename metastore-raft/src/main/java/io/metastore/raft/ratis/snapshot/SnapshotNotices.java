@@ -55,6 +55,19 @@ public final class SnapshotNotices {
     return Optional.ofNullable(unfinished);
   }
 
+  /**
+   * Makes a notice due, because the leader cannot read entries that its store has. Returns false if
+   * the follower needs later entries.
+   */
+  public boolean replaceUnreadable() {
+    long afterStore = sender.getServer().getInfo().getLastAppliedIndex() + 1;
+    if (sender.getFollower().getNextIndex() >= afterStore) {
+      return false;
+    }
+    unfinished = TermIndex.valueOf(term, afterStore);
+    return true;
+  }
+
   /** Called after a failed request. The follower may have got it, and moved on. */
   public void failed() {
     answered = false;

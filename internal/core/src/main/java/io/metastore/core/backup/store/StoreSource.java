@@ -119,18 +119,21 @@ public final class StoreSource implements BackupSource {
 
   private static void copy(LeaseRecord lease, BackupSink sink) {
     try {
-      sink.lease(
-          BackupLease.newBuilder()
-              .setId(lease.id())
-              .setTtlSeconds(lease.ttlSeconds())
-              .setRemainingSeconds(lease.remainingSeconds())
-              .build());
+      sink.lease(lease(lease));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static BackupVersion version(VersionKey at, byte[] record) {
+  static BackupLease lease(LeaseRecord lease) {
+    return BackupLease.newBuilder()
+        .setId(lease.id())
+        .setTtlSeconds(lease.ttlSeconds())
+        .setRemainingSeconds(lease.remainingSeconds())
+        .build();
+  }
+
+  static BackupVersion version(VersionKey at, byte[] record) {
     ByteString key = UnsafeByteOperations.unsafeWrap(at.userKey());
     boolean deleted = KeyRecord.isTombstone(record);
     return BackupVersion.newBuilder()

@@ -1,0 +1,196 @@
+package io.metastore.core.backup.store;
+
+import io.metastore.api.storage.Cursor;
+import io.metastore.api.storage.KeyRange;
+import io.metastore.api.storage.Keyspace;
+import io.metastore.api.storage.ScanDirection;
+import io.metastore.api.storage.StorageEngine;
+import io.metastore.api.storage.StorageException;
+import io.metastore.api.storage.StorageView;
+import io.metastore.core.apply.AppliedEntries;
+import io.metastore.core.message.BackupHeader;
+import io.metastore.core.mirror.MirrorTable;
+import io.metastore.core.mvcc.KeyRecord;
+import io.metastore.core.mvcc.LeaseRecord;
+import io.metastore.core.mvcc.LeaseTable;
+import io.metastore.core.mvcc.LogCursor;
+import io.metastore.core.mvcc.LogEntry;
+import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.Revision;
+import io.metastore.core.mvcc.StoreState;
+import io.metastore.core.mvcc.VersionKey;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Copy of what can still be read of a damaged store: its present keys, leases and users, without
+ * the history. Belongs to one thread.
+ */
+public final class ReadableStore {
+  private final PublishedView damaged;
+  private final Function<byte[], String> names;
+  private final Consumer<String> missing;
+
+  /**
+   * Prepares a copy.
+   *
+   * @param names returns a key as text for people
+   * @param missing gets a phrase for each thing that the copy lacks
+   */
+  public ReadableStore(
+      PublishedView damaged, Function<byte[], String> names, Consumer<String> missing) {
+    this.damaged = damaged;
+    this.names = names;
+    this.missing = missing;
+  }
+
+  /** Writes the copy into an empty engine, which can then apply later entries of the log. */
+  public void copyTo(StorageEngine engine) throws IOException {
+    long revision = damaged.state().revision();
+    BackupHeader header =
+        header().toBuilder().setCompactedRevision(revision).setPurgedRevision(revision).build();
+    try (StoreWriter writer = new StoreWriter(engine, header)) {
+      copyLeases(writer);
+      List<KeyRange> gaps =
+          ReadableRows.scan(
+              damaged.view(), Keyspace.CURRENT, (key, record) -> copy(key, record, writer));
+      long named = gaps.isEmpty() ? 0 : copyByName(gaps, writer);
+      StoreState copied = writer.finish();
+      long unnamed = damaged.keys() - copied.keys() - named;
+      if (unnamed > 0) {
+        missing.accept(
+            unnamed
+                + " keys of unknown names"
+                + gaps.stream().map(this::describe).collect(Collectors.joining(",")));
+      }
+      engine.commit(MirrorTable.restoring(header.getMirror(), copied));
+    }
+    engine.commit(AppliedEntries.restoring(header.getAppliedOriginsList()));
+  }
+
+  private String describe(KeyRange gap) {
+    // A gap begins with the last readable key and a zero byte.
+    byte[] from = gap.from();
+    byte[] before =
+        from.length > 0 && from[from.length - 1] == 0 ? Arrays.copyOf(from, from.length - 1) : from;
+    return " between "
+        + (before.length == 0 ? "the beginning" : names.apply(before))
+        + " and "
+        + gap.to().map(names).orElse("the end");
+  }
+
+  /** Reads the small tables. One that is damaged counts as empty. */
+  private BackupHeader header() {
+    Tables tables = new Tables(damaged.view());
+    while (true) {
+      try (PublishedView view = new PublishedView(damaged.state(), tables)) {
+        return new StoreSource(view, 0).forArchive(0).withoutOrigins().header();
+      } catch (StorageException e) {
+        if (!tables.damaged.add(tables.lastRead)) {
+          throw e;
+        }
+        missing.accept(
+            tables.lastRead == Keyspace.AUTH
+                ? "all users and roles, so authentication is off"
+                : "the internal table " + tables.lastRead);
+      }
+    }
+  }
+
+  private void copyLeases(StoreWriter writer) throws IOException {
+    List<LeaseRecord> leases = new ArrayList<>();
+    try {
+      LeaseTable.forEach(damaged.view(), leases::add);
+    } catch (StorageException e) {
+      missing.accept(
+          "all leases but " + leases.size() + ", so the keys of the others never expire");
+    }
+    for (LeaseRecord lease : leases) {
+      writer.lease(StoreSource.lease(lease));
+    }
+  }
+
+  private void copy(byte[] key, byte[] encoded, StoreWriter writer) throws IOException {
+    Revision changed = KeyRecord.decode(encoded).modRevision();
+    // A later record is of an unfinished drain, which the log repeats.
+    if (changed.main() <= damaged.state().revision()) {
+      writer.version(StoreSource.version(new VersionKey(key, changed), encoded));
+    }
+  }
+
+  /**
+   * Gets each key in a gap that the history names. A scan fails if any file is damaged in its
+   * range, but a get needs only the file with its key. Returns the number of gets that fail.
+   */
+  private long copyByName(List<KeyRange> gaps, StoreWriter writer) throws IOException {
+    long failed = 0;
+    for (byte[] key : knownKeys(gaps)) {
+      Optional<byte[]> record = Optional.empty();
+      try {
+        record = damaged.view().get(Keyspace.CURRENT, key);
+      } catch (StorageException e) {
+        missing.accept("the key " + names.apply(key));
+        failed++;
+      }
+      if (record.isPresent()) {
+        copy(key, record.get(), writer);
+      }
+    }
+    return failed;
+  }
+
+  private Set<byte[]> knownKeys(List<KeyRange> gaps) {
+    Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
+    Revision end = new Revision(damaged.state().revision() + 1, 0);
+    try (LogCursor changes = new LogCursor(damaged.view(), new Revision(0, 0), end)) {
+      while (changes.next()) {
+        LogEntry change = changes.entry();
+        if (change.delete()) {
+          keys.remove(change.key());
+        } else if (gaps.stream().anyMatch(gap -> gap.contains(change.key()))) {
+          keys.add(change.key());
+        }
+      }
+    } catch (StorageException e) {
+      return keys; // the others are reported as keys of unknown names
+    }
+    return keys;
+  }
+
+  /** View in which some keyspaces are empty. Does not own the view that it reads. */
+  private static final class Tables implements StorageView {
+    private static final KeyRange NOTHING = KeyRange.of(new byte[0], new byte[0]);
+
+    private final StorageView view;
+    private final Set<Keyspace> damaged = EnumSet.noneOf(Keyspace.class);
+    private Keyspace lastRead = Keyspace.META;
+
+    Tables(StorageView view) {
+      this.view = view;
+    }
+
+    @Override
+    public Optional<byte[]> get(Keyspace keyspace, byte[] key) {
+      lastRead = keyspace;
+      return damaged.contains(keyspace) ? Optional.empty() : view.get(keyspace, key);
+    }
+
+    @Override
+    public Cursor scan(Keyspace keyspace, KeyRange range, ScanDirection direction) {
+      lastRead = keyspace;
+      return view.scan(keyspace, damaged.contains(keyspace) ? NOTHING : range, direction);
+    }
+
+    @Override
+    public void close() {}
+  }
+}

@@ -1,0 +1,105 @@
+package io.metastore.core.backup.store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.metastore.api.storage.Cursor;
+import io.metastore.api.storage.KeyRange;
+import io.metastore.api.storage.Keyspace;
+import io.metastore.api.storage.ScanDirection;
+import io.metastore.api.storage.StorageException;
+import io.metastore.api.storage.StorageView;
+import io.metastore.testkit.storage.Seed;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class ReadableRowsTest {
+  private static final long SEED = Seed.of("ReadableRowsTest");
+
+  /** Rows of which some fail every cursor that reaches them. */
+  private record Rows(NavigableSet<String> keys, Set<String> damaged) implements StorageView {
+    @Override
+    public Optional<byte[]> get(Keyspace keyspace, byte[] key) {
+      throw new AssertionError("a scan needs no get");
+    }
+
+    @Override
+    public Cursor scan(Keyspace keyspace, KeyRange range, ScanDirection direction) {
+      Iterator<String> left =
+          (direction == ScanDirection.FORWARD ? keys : keys.reversed())
+              .stream().filter(key -> range.contains(bytes(key))).iterator();
+      return new Cursor() {
+        private String key = "";
+
+        @Override
+        public boolean next() {
+          key = left.hasNext() ? left.next() : "";
+          if (damaged.contains(key)) {
+            throw StorageException.damage("damaged", null);
+          }
+          return !key.isEmpty();
+        }
+
+        @Override
+        public byte[] key() {
+          return bytes(key);
+        }
+
+        @Override
+        public byte[] value() {
+          return bytes(key);
+        }
+
+        @Override
+        public void close() {}
+      };
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  private static byte[] bytes(String key) {
+    return key.getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void theRowsBetweenDamagedBlocksAreVisitedOnce() throws IOException {
+    Random random = new Random(SEED);
+    for (int round = 0; round < 10; round++) {
+      List<String> keys = IntStream.range(0, 400).mapToObj("/k/%03d"::formatted).toList();
+      Set<String> damaged = new HashSet<>();
+      for (int from = 1; from < keys.size(); from += 100) {
+        int first = from + random.nextInt(50);
+        damaged.addAll(keys.subList(first, first + 1 + random.nextInt(20)));
+      }
+
+      List<String> visited = new ArrayList<>();
+      List<KeyRange> gaps =
+          ReadableRows.scan(
+              new Rows(new TreeSet<>(keys), damaged),
+              Keyspace.CURRENT,
+              (key, value) -> visited.add(new String(key, StandardCharsets.UTF_8)));
+
+      assertEquals(
+          keys.stream().filter(key -> !damaged.contains(key)).toList(),
+          visited.stream().sorted().toList());
+      assertEquals(
+          damaged,
+          keys.stream()
+              .filter(key -> gaps.stream().anyMatch(gap -> gap.contains(bytes(key))))
+              .collect(Collectors.toSet()));
+    }
+  }
+}

@@ -71,7 +71,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   private final NodeOptions options;
   private final DataDirectory directory;
   private final MemoryBudget memory;
-  private final MemberDisks disks;
+  final MemberDisks disks;
   private final ClientServices clients;
   private final StateMachine stateMachine;
   private final OwnReport report;

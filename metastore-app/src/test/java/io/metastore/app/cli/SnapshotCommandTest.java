@@ -43,6 +43,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -126,6 +127,24 @@ final class SnapshotCommandTest {
     Await.until("a line", () -> log.toFile().length() > 0);
     assertTrue(
         Files.readString(log).contains("\"SnapshotRestore\",\"key\":\"\",\"outcome\":\"ok\""));
+  }
+
+  @Test
+  @Tag("long")
+  void aSalvageGivesASnapshotThatRestores() throws Exception {
+    Path data = temp.resolve("data");
+    Path saved = temp.resolve("readable.snapshot");
+    assertEquals(
+        0, run("snapshot", "restore", snapshot(SnapshotFormat.METASTORE), "--data-dir", data));
+    assertEquals(USAGE, run("snapshot", "save", saved, "--salvage"));
+
+    assertEquals(0, run("snapshot", "save", saved, "--salvage", "--data-dir", data), err::toString);
+    assertEquals(
+        "metastore: missing: only the history", err.toString(StandardCharsets.UTF_8).strip());
+    try (SnapshotFile file = SnapshotFile.open(saved, true)) {
+      assertEquals(2, file.contents().header().getKeys());
+    }
+    assertEquals(0, run("snapshot", "restore", saved, "--data-dir", temp.resolve("restored")));
   }
 
   private int run(Object... args) {

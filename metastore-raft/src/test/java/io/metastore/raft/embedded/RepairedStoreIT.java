@@ -71,11 +71,11 @@ final class RepairedStoreIT {
       List<String> past = new CopyOnWriteArrayList<>();
       List<String> quiet = new CopyOnWriteArrayList<>();
       try (Metastore own = open("c");
-          var ofQuiet = own.watch(Keys.one("job"), event -> quiet.add(event.key().text()));
+          var ofQuiet = own.watch(Keys.one("job"), event -> quiet.add(event.key().utf8()));
           var ofPast =
               own.watch(
                   WatchOptions.of(Keys.prefix("bulk/")).from(1),
-                  event -> past.add(event.key().text()))) {
+                  event -> past.add(event.key().utf8()))) {
         Await.until(
             "the repair", () -> Files.exists(temp.resolve("c").resolve(StoreFolders.REPLACED)));
         first.put("job", "1");

@@ -85,7 +85,7 @@ final class Guards {
             hashes,
             tables,
             new DamageResponse(name, member, engine, peers, replacement, repair));
-    new FileVerifier(name, engine, FileVerifier.SOON).start(scope);
+    new FileVerifier(name, engine, FileVerifier.SOON).start(scope, member.views());
     new StoreGuard(name, divergence, directory, member, checks, replacement, failed).start(scope);
     new DiskGuard(name, options.tuning().electionTimeout(), member, clients.leaseExpirer())
         .start(scope);

@@ -189,7 +189,7 @@ final class DamagedFileIT {
       for (String name : names) {
         files.add(flipBit(cluster, name, ".sst"));
         new FileVerifier(name, ((RaftNode) cluster.node(name)).engine, Duration.ofMillis(100))
-            .start(scope);
+            .start(scope, ((RaftNode) cluster.node(name)).views);
         TestCluster.until("the report", () -> cluster.figures(name).differences() > 0);
       }
       scope.cancel();

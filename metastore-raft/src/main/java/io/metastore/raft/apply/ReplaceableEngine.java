@@ -54,13 +54,7 @@ public final class ReplaceableEngine implements StorageEngine {
      */
     StorageException failed(StorageException failure, Consumer<StorageView> read) {
       if (equals(current)) {
-        damage.failed(
-            failure,
-            () -> {
-              try (StorageView later = view()) {
-                read.accept(later);
-              }
-            });
+        damage.failed(failure, read);
       }
       return failure;
     }

@@ -1,11 +1,13 @@
 package io.metastore.raft.apply;
 
 import io.metastore.api.storage.StorageException;
+import io.metastore.api.storage.StorageView;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +27,7 @@ public final class StoreDamage {
    * @param lasting time from its first failure to its latest one
    */
   private record Finding(
-      StorageException failure, Runnable read, long foundNanos, Duration lasting) {}
+      StorageException failure, Consumer<StorageView> read, long foundNanos, Duration lasting) {}
 
   private final AtomicReference<@Nullable Finding> known = new AtomicReference<>();
   private final Semaphore findings = new Semaphore(0);
@@ -39,7 +41,7 @@ public final class StoreDamage {
    *
    * @param read repeats what has failed
    */
-  void failed(StorageException failure, Runnable read) {
+  void failed(StorageException failure, Consumer<StorageView> read) {
     if (failure.isDamage()
         && known.compareAndSet(
             null, new Finding(failure, read, System.nanoTime(), Duration.ZERO))) {
@@ -64,13 +66,13 @@ public final class StoreDamage {
   }
 
   /** Repeats the read that has failed. If it works, forgets the damage and returns true. */
-  public boolean readAgain() {
+  public boolean readAgain(StorageView view) {
     Finding found = known.get();
     if (found == null) {
       return false;
     }
     try {
-      found.read().run();
+      found.read().accept(view);
     } catch (StorageException e) {
       if (e.isDamage()) {
         Duration lasting = Duration.ofNanos(System.nanoTime() - found.foundNanos());

@@ -1,6 +1,8 @@
 package io.metastore.raft.maintenance;
 
 import io.metastore.api.storage.StorageException;
+import io.metastore.core.apply.PublishedViews;
+import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.Pace;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
@@ -49,16 +51,16 @@ public final class FileVerifier {
   }
 
   /** Starts the task in a scope. */
-  public void start(TaskScope scope) {
+  public void start(TaskScope scope, PublishedViews views) {
     // A platform thread: a step is a long native call.
-    scope.forkPlatformRetrying("verify", this::run);
+    scope.forkPlatformRetrying("verify", () -> run(views));
   }
 
-  private void run() throws InterruptedException {
+  private void run(PublishedViews views) throws InterruptedException {
     long dueNanos = System.nanoTime();
     while (true) {
       boolean urgent = damage.awaitSuspicion(soon.toNanos());
-      repeatFailedRead();
+      repeatFailedRead(views);
       if ((urgent || System.nanoTime() - dueNanos >= 0) && verify(urgent)) {
         dueNanos = System.nanoTime() + INTERVAL.toNanos();
       }
@@ -66,16 +68,19 @@ public final class FileVerifier {
   }
 
   /** Repeats the read that has met damage until it works, or the store is replaced. */
-  private void repeatFailedRead() throws InterruptedException {
+  private void repeatFailedRead(PublishedViews views) throws InterruptedException {
     Pace pace = new Pace(REPEAT_PAUSE_FACTOR, Duration.ZERO);
     long tookNanos = 0;
     while (damage.known().isPresent()) {
       TaskScope.pause(Math.max(REPEAT_PAUSE_MIN.toNanos(), pace.pauseNanos(tookNanos)));
       long began = System.nanoTime();
-      if (damage.readAgain()) {
-        LogLine.info(LOG)
-            .addKeyValue("name", name)
-            .log("the read that had failed works again, verifying the store");
+      // No new view: its end can start a merge, and RocksDB takes no write after a failed merge.
+      try (PublishedView view = views.acquire()) {
+        if (damage.readAgain(view.view())) {
+          LogLine.info(LOG)
+              .addKeyValue("name", name)
+              .log("the read that had failed works again, verifying the store");
+        }
       }
       tookNanos = System.nanoTime() - began;
     }

@@ -68,8 +68,7 @@ public final class ReadableStore {
       long unnamed = damaged.keys() - copied.keys() - named;
       if (unnamed > 0) {
         missing.accept(
-            unnamed
-                + " keys of unknown names"
+            (unnamed == 1 ? "1 key" : unnamed + " keys")
                 + gaps.stream().map(this::describe).collect(Collectors.joining(",")));
       }
       engine.commit(MirrorTable.restoring(header.getMirror(), copied));
@@ -161,7 +160,7 @@ public final class ReadableStore {
         }
       }
     } catch (StorageException e) {
-      return keys; // the others are reported as keys of unknown names
+      return keys; // the others are reported as a number
     }
     return keys;
   }

@@ -126,10 +126,11 @@ final class EmbeddedNode implements AutoCloseable {
   }
 
   /** Returns the present node after a pause. All callers during a pause share its task. */
+  @SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
   CompletableFuture<Node> afterPause() {
     CompletableFuture<Node> own = new CompletableFuture<>();
     CompletableFuture<Node> shared = pause.updateAndGet(last -> last.isDone() ? own : last);
-    if (own == shared) {
+    if (own.equals(shared)) {
       try {
         scope.fork(
             "pause",

@@ -116,7 +116,11 @@ final class ReadableRows {
 
   private boolean hasRow(KeyRange range) {
     try (Cursor rows = view.scan(keyspace, range, ScanDirection.FORWARD)) {
-      return rows.next() && rows.value().length >= 0;
+      if (!rows.next()) {
+        return false;
+      }
+      byte[] unused = rows.value();
+      return true;
     } catch (StorageException damaged) {
       return false;
     }

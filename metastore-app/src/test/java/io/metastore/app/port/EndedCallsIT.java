@@ -1,6 +1,7 @@
 package io.metastore.app.port;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -21,9 +22,11 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -36,8 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class EndedCallsIT {
   private static final int CALLS = 300;
 
-  /** Far less than a connection, a stream or a call takes. */
-  private static final long KEPT_BYTES_MAX = 1000;
+  /** Less than a closed stream takes, and more than its share of the bounded traffic records. */
+  private static final long KEPT_BYTES_MAX = 1700;
 
   /** Shorter than the timers that could keep a call. */
   private static final Duration PATIENCE = Duration.ofSeconds(8);
@@ -93,49 +96,60 @@ final class EndedCallsIT {
     WAITING.forEach(request -> kinds.put(request, () -> abandon(request)));
     kinds.put("a watch over gRPC", this::watch);
 
-    Map<String, Long> leaks = new LinkedHashMap<>();
+    Map<String, Map<String, Long>> leaks = new LinkedHashMap<>();
     for (Map.Entry<String, Executable> kind : kinds.entrySet()) {
       // The first calls may also fill caches and pools.
-      long kept = keptBytes(kind.getValue(), Duration.ZERO);
-      if (kept > KEPT_BYTES_MAX) {
+      Map<String, Long> kept = keptBytes(kind.getValue(), Duration.ZERO);
+      for (int round = 0; round < 2 && isLeak(kept); round++) {
         kept = keptBytes(kind.getValue(), PATIENCE);
       }
-      if (kept > KEPT_BYTES_MAX) {
+      if (isLeak(kept)) {
         leaks.put(kind.getKey(), kept);
       }
     }
     assertEquals(Map.of(), leaks, "bytes that each call has left");
   }
 
-  private long keptBytes(Executable call, Duration patience) throws Throwable {
+  /** Returns the bytes of each class that a call leaves. */
+  private Map<String, Long> keptBytes(Executable call, Duration patience) throws Throwable {
     call.execute();
-    long before = liveBytes();
+    Map<String, Long> before = liveBytes();
     for (int i = 0; i < CALLS; i++) {
       call.execute();
     }
     long began = System.nanoTime();
-    long kept;
+    Map<String, Long> kept;
     do {
-      kept = (liveBytes() - before) / CALLS;
-    } while (kept > KEPT_BYTES_MAX && System.nanoTime() - began < patience.toNanos());
+      kept = liveBytes();
+      kept.replaceAll((type, bytes) -> (bytes - before.getOrDefault(type, 0L)) / CALLS);
+      kept.values().removeIf(bytes -> bytes == 0);
+    } while (isLeak(kept) && System.nanoTime() - began < patience.toNanos());
     return kept;
   }
 
+  private static boolean isLeak(Map<String, Long> kept) {
+    return kept.values().stream().mapToLong(Long::longValue).sum() > KEPT_BYTES_MAX;
+  }
+
   /** Leaves out the entries in the cache of the log, and filler objects. */
-  private long liveBytes() throws IOException {
+  private Map<String, Long> liveBytes() throws IOException {
     String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     Process histogram =
         new ProcessBuilder(jcmd, String.valueOf(server.pid()), "GC.class_histogram").start();
     try (BufferedReader lines = histogram.inputReader()) {
-      long bytes =
+      Map<String, Long> bytes =
           lines
               .lines()
               .filter(line -> !line.contains("org.apache.ratis") && !line.contains("Filler"))
-              .map(Pattern.compile("\\d+: +\\d+ +(\\d+)")::matcher)
+              .map(Pattern.compile("\\d+: +\\d+ +(\\d+) +(\\S+)")::matcher)
               .filter(Matcher::find)
-              .mapToLong(row -> Long.parseLong(row.group(1)))
-              .sum();
-      assertTrue(bytes > 0, "jcmd has printed no histogram");
+              .collect(
+                  Collectors.toMap(
+                      row -> row.group(2),
+                      row -> Long.valueOf(row.group(1)),
+                      Long::sum,
+                      TreeMap::new));
+      assertFalse(bytes.isEmpty(), "jcmd has printed no histogram");
       return bytes;
     }
   }

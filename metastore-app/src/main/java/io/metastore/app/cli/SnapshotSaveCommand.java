@@ -17,6 +17,7 @@ import io.metastore.protocol.file.NewFile;
 import io.metastore.raft.backup.LoadedStore;
 import io.metastore.raft.backup.StoppedMember;
 import io.metastore.raft.options.EngineOptions;
+import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.StartException;
 import io.metastore.tools.ProgressLine;
 import io.metastore.tools.SnapshotFigures;
@@ -187,6 +188,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
       write(stopped.contents(), to);
     } catch (StartException | StorageException e) {
       if (Failures.isDamage(e)
+          || FileErrors.isReadError(e)
           || (e instanceof StartException refused && refused.kind() == StartException.Kind.DATA)) {
         spec.commandLine()
             .getErr()

@@ -4,6 +4,7 @@ import io.metastore.api.storage.StorageException;
 import io.metastore.core.task.Failures;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.apply.ReplaceableEngine;
+import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,7 +56,7 @@ public final class DamageMark {
   /** Returns the refusal to start with a store that cannot be rebuilt for this reason. */
   public static StartException refusal(Path dataDirectory, String reason, StorageException damage) {
     return new StartException(
-        StartException.Kind.DATA,
+        FileErrors.isReadError(damage) ? StartException.Kind.DISK : StartException.Kind.DATA,
         "data-dir",
         dataDirectory.toString(),
         "the store is damaged, and "

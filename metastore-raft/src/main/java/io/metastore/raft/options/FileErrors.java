@@ -44,22 +44,30 @@ public final class FileErrors {
     return lower.contains("no space left") || lower.contains("quota exceeded");
   }
 
+  /** Returns true if the system has refused a read. Unlike wrong contents, that may pass. */
+  public static boolean isReadError(Throwable failure) {
+    String lower = describeRootCause(failure).toLowerCase(Locale.ROOT);
+    return lower.contains("input/output error") || lower.contains("while pread");
+  }
+
   /** Returns the kind of a refusal that a failure of the disk or of the data causes. */
   public static StartException.Kind kind(Throwable failure) {
     if (failure instanceof StorageException refusal && refusal.isNewerFormat()) {
       return StartException.Kind.SETTING;
     }
     // An engine in native code has exceptions of its own, with the system's text.
-    return isDiskFailure(failure) || saysFull(describeRootCause(failure))
+    return isDiskFailure(failure) || isReadError(failure) || saysFull(describeRootCause(failure))
         ? StartException.Kind.DISK
         : StartException.Kind.DATA;
   }
 
-  /** Describes the innermost cause of a failure in one line. */
+  /** Describes the innermost cause that has a description, in one line. */
   public static String describeRootCause(Throwable failure) {
     Throwable cause = failure;
-    while (cause.getCause() != null) {
-      cause = cause.getCause();
+    for (Throwable inner = failure.getCause(); inner != null; inner = inner.getCause()) {
+      if (inner instanceof IOException || inner.getMessage() != null) {
+        cause = inner;
+      }
     }
     return cause instanceof IOException error
         ? describe(error)

@@ -71,7 +71,7 @@ record Copies(NodeOptions options) {
     for (Path folder : SetAside.folders(directory())) {
       try {
         long owner = DataDirectory.owner(folder).orElseThrow().clusterId();
-        LastEntry last = SetAside.lastEntry(folder, owner);
+        LastEntry last = SetAside.lastEntry(folder, owner, options);
         all.add(new Copy(folder, owner == cluster ? last : last.toBuilder().setTerm(0).build()));
       } catch (IOException | StartException e) {
         LogLine.warn(LOG)

@@ -4,6 +4,7 @@ import io.metastore.api.file.DurableFiles;
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.file.LockFile;
 import io.metastore.core.message.LastEntry;
+import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.LogFiles;
 import io.metastore.raft.ratis.file.SealedFile;
@@ -110,9 +111,22 @@ public final class SetAside {
         : List.of();
   }
 
-  /** Reads the log in the folder of a former member, and returns its end. */
-  public static LastEntry lastEntry(Path folder, long cluster) throws IOException, StartException {
-    return LogFiles.read(LogFiles.folder(folder.resolve(DataDirectory.LOG), cluster)).lastEntry();
+  /**
+   * Reads the log in the folder of a former member, and returns its end. Like a start, this removes
+   * damaged entries that the store has.
+   */
+  public static LastEntry lastEntry(Path folder, long cluster, NodeOptions options)
+      throws IOException, StartException {
+    Path log = LogFiles.folder(folder.resolve(DataDirectory.LOG), cluster);
+    try {
+      return LogFiles.read(log).lastEntry();
+    } catch (IOException | StartException damage) {
+      try (DataDirectory former =
+          DataDirectory.open(folder, DataDirectory.owner(folder).orElseThrow())) {
+        NodeStorage.open(options.engine(), former, options.tuning().memoryBytes()).close();
+      }
+      return LogFiles.read(log).lastEntry();
+    }
   }
 
   /** Deletes the folder of a former member, and its log in another directory. */

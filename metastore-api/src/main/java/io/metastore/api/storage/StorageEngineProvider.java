@@ -41,6 +41,17 @@ public interface StorageEngineProvider {
   StorageEngine open(StorageOptions options);
 
   /**
+   * Opens a store that {@link #open} has refused, so that its readable rows can be saved. The
+   * engine may refuse commits. A read that needs a damaged or missing file must fail. By default,
+   * this calls {@link #open}.
+   *
+   * @throws StorageException if nothing can be read
+   */
+  default StorageEngine openDamaged(StorageOptions options) {
+    return open(options);
+  }
+
+  /**
    * Fills an empty directory from a {@linkplain StorageEngine#checkpoint checkpoint} of the same
    * engine. {@link #open} then finds the checkpoint's contents there. An interrupt that arrives
    * during the call may make it fail; the thread stays interrupted.

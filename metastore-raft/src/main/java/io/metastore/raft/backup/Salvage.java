@@ -2,6 +2,8 @@ package io.metastore.raft.backup;
 
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageException;
+import io.metastore.api.storage.StorageOptions;
+import io.metastore.api.storage.StorageView;
 import io.metastore.core.apply.Commit;
 import io.metastore.core.apply.LocalProposals;
 import io.metastore.core.apply.StateMachine;
@@ -51,9 +53,14 @@ final class Salvage {
     if (!Files.isDirectory(folder)) {
       throw StartException.damaged(folder + " is missing");
     }
-    try (StorageEngine damaged = options.open(folder);
-        PublishedView view = applyExactly(damaged)) {
-      new ReadableStore(view, names, this::missing).copyTo(copy);
+    try (StorageEngine damaged = open(options, folder)) {
+      if (!hasState(damaged)) {
+        copyWithoutLog(damaged, copy);
+        return;
+      }
+      try (PublishedView view = applyExactly(damaged)) {
+        new ReadableStore(view, names, this::missing).copyTo(copy);
+      }
     }
     try (StateMachine store = StateMachine.open(copy, LocalProposals.NONE)) {
       last = store.state().appliedIndex();
@@ -64,6 +71,46 @@ final class Salvage {
                 + store.state().revision()
                 + ", where the readable log ends");
       }
+    }
+  }
+
+  private static StorageEngine open(EngineOptions options, Path folder) throws StartException {
+    try {
+      return options.open(folder);
+    } catch (StartException refused) {
+      if (refused.kind() == StartException.Kind.SETTING) {
+        throw refused;
+      }
+      try {
+        return options.provider().openDamaged(new StorageOptions(folder, options.settings()));
+      } catch (StorageException e) {
+        refused.addSuppressed(e);
+        throw refused;
+      }
+    }
+  }
+
+  private static boolean hasState(StorageEngine damaged) {
+    try {
+      StoreMeta.publish(damaged).close();
+      return true;
+    } catch (StorageException e) {
+      if (e.isNewerFormat()) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  /** Nothing says which entries the store has, and none may be applied twice. */
+  private void copyWithoutLog(StorageEngine damaged, StorageEngine copy) throws IOException {
+    try (StorageView rows = damaged.view();
+        PublishedView view = new PublishedView(ReadableStore.stateOfKeys(rows), rows)) {
+      new ReadableStore(view, names, this::missing).copyTo(copy);
+      missing(
+          "any writes after revision "
+              + view.state().revision()
+              + ", because the store has lost its position in the log");
     }
   }
 

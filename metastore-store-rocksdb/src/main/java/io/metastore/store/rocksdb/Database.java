@@ -21,6 +21,12 @@ import org.rocksdb.RocksDBException;
  * #close}, which no other call may overlap or follow.
  */
 final class Database implements AutoCloseable {
+  private enum Access {
+    WRITE,
+    READ,
+    READ_DAMAGED
+  }
+
   private final RocksDB rocks;
   private final NativeOptions options;
   private final ReadLatency latency = new ReadLatency();
@@ -39,17 +45,25 @@ final class Database implements AutoCloseable {
 
   /** Opens a database for reads and writes. */
   static Database open(Path directory, RocksDbSettings settings, boolean create) {
-    return open(directory, settings, create, false);
+    return open(directory, settings, create, Access.WRITE);
   }
 
   /** Opens a database without changing its data, with the least memory and open files. */
   static Database openReadOnly(Path directory) {
     return open(
-        directory, RocksDbSettings.of(new StorageOptions(directory, Map.of(), 0, 0)), false, true);
+        directory,
+        RocksDbSettings.of(new StorageOptions(directory, Map.of(), 0, 0)),
+        false,
+        Access.READ);
+  }
+
+  /** Opens a database without changing its data. An unusable file fails only reads that need it. */
+  static Database openDamaged(Path directory, RocksDbSettings settings) {
+    return open(directory, settings, false, Access.READ_DAMAGED);
   }
 
   private static Database open(
-      Path directory, RocksDbSettings settings, boolean create, boolean readOnly) {
+      Path directory, RocksDbSettings settings, boolean create, Access access) {
     NativeLibrary.load();
     NativeOptions options = new NativeOptions(settings, create);
     List<ColumnFamilyHandle> handles = new ArrayList<>();
@@ -64,9 +78,10 @@ final class Database implements AutoCloseable {
       if (!create) {
         checkFamilies(directory);
       }
+      options.database().setParanoidChecks(access != Access.READ_DAMAGED);
       String path = directory.toString();
       RocksDB rocks =
-          readOnly
+          access != Access.WRITE
               ? RocksDB.openReadOnly(options.database(), path, families, handles)
               : RocksDB.open(options.database(), path, families, handles);
       opened = true;

@@ -79,6 +79,12 @@ final class RocksDbEngine implements StorageEngine {
     }
   }
 
+  static RocksDbEngine openDamaged(Path directory, RocksDbSettings settings) {
+    return StoreMarkers.isNew(directory)
+        ? open(directory, settings)
+        : new RocksDbEngine(directory, Database.openDamaged(directory, settings));
+  }
+
   @Override
   public void commit(WriteBatch batch) {
     if (batch.isEmpty()) {

@@ -26,6 +26,12 @@ public final class RocksDbEngineProvider implements StorageEngineProvider {
   }
 
   @Override
+  public StorageEngine openDamaged(StorageOptions options) {
+    SecondRocksDb.checkJars();
+    return RocksDbEngine.openDamaged(options.directory(), RocksDbSettings.of(options));
+  }
+
+  @Override
   public boolean hasCheapCheckpoints() {
     // Windows may keep a deleted hard link, and so its folder, while the store has the file open.
     return !Environment.isWindows();

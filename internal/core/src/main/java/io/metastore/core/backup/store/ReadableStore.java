@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -36,6 +37,8 @@ import java.util.stream.Collectors;
  * the history. Belongs to one thread.
  */
 public final class ReadableStore {
+  private static final long UNKNOWN_KEYS = -1;
+
   private final PublishedView damaged;
   private final Function<byte[], String> names;
   private final Consumer<String> missing;
@@ -53,6 +56,17 @@ public final class ReadableStore {
     this.missing = missing;
   }
 
+  /** Returns a state for a store that has lost its own, with the revision of its newest key. */
+  public static StoreState stateOfKeys(StorageView view) throws IOException {
+    LongAccumulator revision = new LongAccumulator(Math::max, 1);
+    var unused =
+        ReadableRows.scan(
+            view,
+            Keyspace.CURRENT,
+            (key, record) -> revision.accumulate(KeyRecord.decode(record).modRevision().main()));
+    return new StoreState(0, 0, revision.get(), revision.get(), UNKNOWN_KEYS, 0);
+  }
+
   /** Writes the copy into an empty engine, which can then apply later entries of the log. */
   public void copyTo(StorageEngine engine) throws IOException {
     long revision = damaged.state().revision();
@@ -66,10 +80,11 @@ public final class ReadableStore {
       long named = gaps.isEmpty() ? 0 : copyByName(gaps, writer);
       StoreState copied = writer.finish();
       long unnamed = damaged.keys() - copied.keys() - named;
+      String where = gaps.stream().map(this::describe).collect(Collectors.joining(","));
       if (unnamed > 0) {
-        missing.accept(
-            (unnamed == 1 ? "1 key" : unnamed + " keys")
-                + gaps.stream().map(this::describe).collect(Collectors.joining(",")));
+        missing.accept((unnamed == 1 ? "1 key" : unnamed + " keys") + where);
+      } else if (damaged.keys() == UNKNOWN_KEYS && !gaps.isEmpty()) {
+        missing.accept("perhaps keys" + where);
       }
       engine.commit(MirrorTable.restoring(header.getMirror(), copied));
     }

@@ -19,6 +19,8 @@ module io.metastore.tools {
   exports io.metastore.tools.context to
       io.metastore.app,
       io.metastore.bench;
+  exports io.metastore.tools.health to
+      io.metastore.app;
   exports io.metastore.tools.lines to
       io.metastore.app;
   exports io.metastore.tools.migrate to

@@ -14,6 +14,7 @@ import io.metastore.core.message.AuthUserListRequest;
 import io.metastore.core.message.AuthUserListResponse;
 import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.core.message.AuthenticateResponse;
+import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.CompactionResponse;
 import io.metastore.core.message.DeleteRangeRequest;
@@ -192,6 +193,13 @@ public final class EtcdMethods {
           "Upgrade/FinalizeUpgrade",
           UpgradeRequest.getDefaultInstance(),
           UpgradeStatus.getDefaultInstance());
+
+  /** Method {@code Overview/Cluster}. */
+  public static final MethodDescriptor<OverviewRequest, ClusterReport> CLUSTER =
+      own(
+          "Overview/Cluster",
+          OverviewRequest.getDefaultInstance(),
+          ClusterReport.getDefaultInstance());
 
   /** Method {@code Overview/Traffic}. */
   public static final MethodDescriptor<OverviewRequest, TrafficReport> TRAFFIC =

@@ -19,6 +19,7 @@ final class BackupMetrics {
   // Of the newest snapshot; 0 without one. One thread writes them.
   private volatile long bytes;
   private volatile long timeMillis;
+  private volatile boolean failing;
 
   BackupMetrics(PrometheusRegistry registry) {
     this.registry = registry;
@@ -36,6 +37,9 @@ final class BackupMetrics {
 
   /** The metrics appear with the first call, so a member without a schedule raises no alert. */
   void newest(long newBytes, long newTimeMillis) {
+    if (newTimeMillis != timeMillis) {
+      failing = false;
+    }
     bytes = newBytes;
     timeMillis = newTimeMillis;
     if (registered.compareAndSet(false, true)) {
@@ -49,6 +53,7 @@ final class BackupMetrics {
   }
 
   void failed() {
+    failing = true;
     long unused = failures.incrementAndGet();
   }
 
@@ -62,6 +67,11 @@ final class BackupMetrics {
         .name("metastore_backup_size_bytes")
         .help("Size of the newest snapshot that this member has saved by itself.")
         .callback(out -> out.call((double) bytes))
+        .register(registry);
+    GaugeWithCallback.builder()
+        .name("metastore_backup_failing")
+        .help("1 if the last attempt of this member to save a snapshot has failed.")
+        .callback(out -> out.call(failing ? 1 : 0))
         .register(registry);
     CounterWithCallback.builder()
         .name("metastore_backup_failures_total")

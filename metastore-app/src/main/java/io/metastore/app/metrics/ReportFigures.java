@@ -100,7 +100,10 @@ public final class ReportFigures {
             .mapToLong(point -> (long) point.getValue())
             .sum();
     return gauge(BACKUP + "age_seconds")
-        .map(age -> backup(age.isInfinite() ? -1 : Math.max(0, age.longValue()), failures));
+        .map(age -> backup(age.isInfinite() ? -1 : Math.max(0, age.longValue()), failures))
+        .map(
+            backup ->
+                backup.toBuilder().setFailing(gauge(BACKUP + "failing").orElse(0.0) > 0).build());
   }
 
   private Optional<MemberReport.Backup> archive() {

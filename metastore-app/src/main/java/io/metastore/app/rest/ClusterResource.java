@@ -6,6 +6,7 @@ import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.MemberReport;
 import io.metastore.core.message.OverviewRequest;
 import io.metastore.core.message.StatusResponse;
+import io.metastore.tools.health.ClusterFindings;
 import java.io.IOException;
 
 /** Resource {@code /cluster}: the state of each member, and the problems that follow from it. */

@@ -50,6 +50,7 @@ abstract class ClientCommand implements Callable<Integer> {
 
   private @Nullable StandardStreams streams;
   private @Nullable CommandOutput output;
+  private @Nullable OverviewClient overview;
   private String endpoints = "";
 
   /** Work without a cluster, which returns the exit code. */
@@ -145,10 +146,17 @@ abstract class ClientCommand implements Callable<Integer> {
           ConnectOptions options = access.resolve(streams()).connection(streams());
           endpoints =
               options.endpoints().stream().map(URI::toString).collect(Collectors.joining(","));
-          try (Metastore store = Metastore.connect(options)) {
+          try (Metastore store = Metastore.connect(options);
+              OverviewClient reports = new OverviewClient(options)) {
+            overview = reports;
             return work.run(store);
           }
         });
+  }
+
+  /** Returns the verdict on the cluster, within {@link #connected}. */
+  final ClusterHealth health(Metastore store) throws IOException {
+    return ClusterHealth.of(store, Objects.requireNonNull(overview), endpoints);
   }
 
   /** Makes one change, and prints a sentence or {@code {"ok":true}}. */

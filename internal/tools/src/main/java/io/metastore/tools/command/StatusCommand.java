@@ -5,6 +5,7 @@ import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.CommandFailure;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 
 /** Command {@code metastore status}. */
@@ -21,7 +22,7 @@ import picocli.CommandLine.Command;
 final class StatusCommand extends ClientCommand {
   @Override
   public Integer call() throws IOException {
-    return connected(store -> print(ClusterHealth.of(store, endpoints())));
+    return connected(store -> print(health(store)));
   }
 
   private int print(ClusterHealth health) {
@@ -41,7 +42,7 @@ final class StatusCommand extends ClientCommand {
       return failure;
     }
     String reason = String.valueOf(failure.getMessage());
-    int exitCode = print(new ClusterHealth(Map.of(), reason));
+    int exitCode = print(new ClusterHealth(Map.of(), Optional.empty(), reason));
     out().flush();
     return new CommandFailure(exitCode, reason);
   }

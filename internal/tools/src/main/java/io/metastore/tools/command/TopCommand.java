@@ -96,17 +96,17 @@ final class TopCommand extends ClientCommand {
       throw CommandFailure.usage("--callers covers all keys, so it takes no prefix and no --depth");
     }
     TrafficScreen screen = new TrafficScreen(out(), by == null ? "all" : by);
-    try (var client = new TrafficClient(access().resolve(streams()).connection(streams()))) {
-      screen.print(client.read());
+    try (var client = new OverviewClient(access().resolve(streams()).connection(streams()))) {
+      screen.print(client.traffic());
       for (long shown = 1; shown < count; shown++) {
         TaskScope.pause(intervalNanos);
-        screen.print(client.read());
+        screen.print(client.traffic());
       }
     }
     return 0;
   }
 
-  private int show(Metastore store) {
+  private int show(Metastore store) throws IOException {
     long intervalNanos = checkedIntervalNanos();
     Keys keys = Keys.prefix(syntax.prefix(prefix));
     long revision = store.range(Range.of(keys).keysOnly().limit(1).serializable()).revision();
@@ -115,7 +115,7 @@ final class TopCommand extends ClientCommand {
       for (long screen = 0; screen < count; screen++) {
         Map<Bytes, Activity> folders = collect(watch, System.nanoTime() + intervalNanos);
         long end = System.nanoTime();
-        ClusterHealth health = ClusterHealth.of(store, endpoints());
+        ClusterHealth health = health(store);
         long newest = Math.max(revision, health.revision());
         print(health, newest - revision, folders, (end - start) / 1e9);
         revision = newest;

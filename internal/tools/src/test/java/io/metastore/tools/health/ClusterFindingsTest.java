@@ -1,4 +1,4 @@
-package io.metastore.app.rest;
+package io.metastore.tools.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,9 +1,11 @@
-package io.metastore.app.rest;
+package io.metastore.tools.health;
 
+import io.metastore.api.error.ErrorCode;
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.ClusterReport.Entry;
+import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberReport;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.protocol.StatusTexts;
@@ -11,10 +13,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Conclusions from the reports of a cluster's members: roles, lag, problems and their remedies. */
-final class ClusterFindings {
+public final class ClusterFindings {
   /** Lag that a healthy member does not reach between the answers of two members. */
   private static final long LAG_ENTRIES_MAX = 5000;
 
@@ -23,6 +26,8 @@ final class ClusterFindings {
   private static final double QUOTA_SHARE_MAX = 0.8;
 
   private final ClusterReport cluster;
+  private final boolean serves;
+  private final Map<Long, String> failures;
   private final @Nullable Entry leader;
 
   /**
@@ -30,10 +35,23 @@ final class ClusterFindings {
    *
    * @param critical true if clients or the safety of the data suffer now
    */
-  record Finding(boolean critical, String summary, String remedy) {}
+  public record Finding(boolean critical, String summary, String remedy) {}
 
-  ClusterFindings(ClusterReport cluster) {
+  /** Judges the report that a member has collected. */
+  public ClusterFindings(ClusterReport cluster) {
+    this(cluster, false, Map.of());
+  }
+
+  /**
+   * Judges the report that a client has collected.
+   *
+   * @param serves true if a read has shown that there is a leader, which the client may not reach
+   * @param failures the reasons why the client has no answers, by member id
+   */
+  public ClusterFindings(ClusterReport cluster, boolean serves, Map<Long, String> failures) {
     this.cluster = cluster;
+    this.serves = serves;
+    this.failures = Map.copyOf(failures);
     // A deposed leader may not know it yet, so the member with the highest term is asked.
     long id =
         cluster.getMembersList().stream()
@@ -49,13 +67,14 @@ final class ClusterFindings {
             .orElse(null);
   }
 
-  private static String name(Entry entry) {
+  /** Returns the name of a member, or its id if it has never started. */
+  public static String name(Entry entry) {
     String name = entry.getMember().getName();
-    return name.isEmpty() ? ResponseJson.id(entry.getMember().getID()) : name;
+    return name.isEmpty() ? Long.toHexString(entry.getMember().getID()) : name;
   }
 
   /** Returns {@code leader}, {@code follower}, {@code learner} or {@code replica}. */
-  String role(Entry entry) {
+  public String role(Entry entry) {
     if (entry.equals(leader)) {
       return "leader";
     }
@@ -66,7 +85,7 @@ final class ClusterFindings {
   }
 
   /** Returns the number of committed log entries that a member has not applied. */
-  long lag(Entry entry) {
+  public long lag(Entry entry) {
     long committed =
         cluster.getMembersList().stream()
             .mapToLong(each -> each.getReport().getStatus().getRaftIndex())
@@ -76,7 +95,7 @@ final class ClusterFindings {
   }
 
   /** Returns {@code healthy}, {@code warning}, {@code critical} or {@code unreachable}. */
-  String health(Entry entry) {
+  public String health(Entry entry) {
     if (!entry.getAnswers()) {
       return "unreachable";
     }
@@ -88,19 +107,22 @@ final class ClusterFindings {
   }
 
   /** Returns all problems but those of replicas, the critical ones first. */
-  List<Finding> all() {
+  public List<Finding> all() {
     List<Finding> all = new ArrayList<>();
-    if (leader == null) {
+    if (leader == null && !serves && cluster.getMembersCount() > 0) {
       all.add(noLeader());
     }
     cluster.getAlarmsList().forEach(alarm -> all.add(of(alarm)));
     all.addAll(ofMembers(false));
+    if (versions() > 1) {
+      all.add(new Finding(false, "The members have different versions", "Finish the upgrade."));
+    }
     all.sort(Comparator.comparing(Finding::critical).reversed());
     return all;
   }
 
   /** Returns the problems of replicas. The cluster is healthy in spite of them. */
-  List<Finding> notes() {
+  public List<Finding> notes() {
     return ofMembers(true);
   }
 
@@ -110,6 +132,14 @@ final class ClusterFindings {
         .sorted(Comparator.comparing(ClusterFindings::name))
         .flatMap(entry -> of(entry).stream())
         .toList();
+  }
+
+  private long versions() {
+    return cluster.getMembersList().stream()
+        .filter(entry -> entry.hasReport() && !entry.getMember().getMetastoreReplica())
+        .map(entry -> entry.getReport().getStatus().getVersion())
+        .distinct()
+        .count();
   }
 
   private Finding noLeader() {
@@ -130,46 +160,70 @@ final class ClusterFindings {
 
   private static Finding of(AlarmMember alarm) {
     String summary =
-        "Alarm %s (id %s): ".formatted(alarm.getAlarm(), ResponseJson.id(alarm.getMemberID()));
+        "Alarm %s (id %s): ".formatted(alarm.getAlarm(), Long.toHexString(alarm.getMemberID()));
     return alarm.getAlarm() == AlarmType.NOSPACE
         ? new Finding(
             true,
             summary + "puts are refused",
             "Add disk space or raise the quota, or delete keys and compact. The alarm of a disk"
-                + " then ends by itself. End any other with etcdctl alarm disarm.")
+                + " then ends by itself. End any other with metastore alarm disarm.")
         : new Finding(
             true,
             summary + "a member's data may be damaged",
             "Compare etcdctl endpoint hashkv, replace the wrong member by an empty one, then run"
-                + " etcdctl alarm disarm.");
+                + " metastore alarm disarm.");
   }
 
   private List<Finding> of(Entry entry) {
     String name = name(entry);
-    if (!entry.getAnswers() && entry.getMember().getMetastoreReplica()) {
-      return List.of(
-          new Finding(
-              false,
-              "Replica " + name + " does not answer",
-              "The cluster does not need it. Start it, or remove it."));
-    }
     if (!entry.getAnswers()) {
-      return List.of(
-          new Finding(
-              !entry.getMember().getIsLearner(),
-              "Member " + name + " does not answer",
-              "Start it, or check the network to "
-                  + String.join(", ", entry.getMember().getPeerURLsList())
-                  + ". If it is lost for good, remove it and add a new member."));
+      return List.of(silent(entry, name));
     }
     List<Finding> found = new ArrayList<>();
     if (entry.hasReport()) {
       store(entry, name, found);
+      entry.getReport().getStatus().getErrorsList().stream()
+          .filter(error -> !hasOwnRule(error))
+          .forEach(
+              error ->
+                  found.add(
+                      new Finding(
+                          false, "Member " + name + " reports: " + error, "Check its log.")));
       disks(entry.getReport(), name, found);
       backups(entry.getReport(), name, found);
       certificates(entry.getReport(), name, found);
     }
     return found;
+  }
+
+  private boolean hasOwnRule(String error) {
+    return error.equals(StatusTexts.STALLED)
+        || error.equals(ErrorCode.NO_LEADER.text())
+        || cluster.getAlarmsList().stream()
+            .anyMatch(alarm -> error.contains(alarm.getAlarm().name()));
+  }
+
+  private Finding silent(Entry entry, String name) {
+    Member member = entry.getMember();
+    String failure = failures.get(member.getID());
+    String silence = name + " does not answer" + (failure == null ? "" : " (" + failure + ")");
+    if (member.getMetastoreReplica()) {
+      return new Finding(
+          false, "Replica " + silence, "The cluster does not need it. Start it, or remove it.");
+    }
+    if (member.getName().isEmpty()) {
+      return new Finding(
+          !member.getIsLearner(),
+          "Member " + name + " was added and has not started",
+          "Start it, or remove it.");
+    }
+    return new Finding(
+        !member.getIsLearner(),
+        "Member " + silence,
+        "Start it, or check the network to "
+            + String.join(
+                ", ", failure == null ? member.getPeerURLsList() : member.getClientURLsList())
+            + ". If it is lost for good, remove it and add a new member.");
   }
 
   private void store(Entry entry, String name, List<Finding> found) {
@@ -187,12 +241,14 @@ final class ClusterFindings {
               "The store of " + name + " has a damaged file",
               "It needs an intact member and room for a copy, or else a backup. Check its disk."));
     }
-    if (leader != null && status.getLeader() == 0) {
+    if ((leader != null || serves) && status.getLeader() == 0) {
       found.add(
           new Finding(
               true,
               "Member " + name + " knows no leader",
-              "Check the network between it and " + name(leader) + "."));
+              "Check the network between it and "
+                  + (leader == null ? "the others" : name(leader))
+                  + "."));
     }
     if (status.getErrorsList().contains(StatusTexts.STALLED)) {
       found.add(
@@ -238,7 +294,7 @@ final class ClusterFindings {
 
   private static void backups(MemberReport report, String name, List<Finding> found) {
     MemberReport.Backup snapshots = report.getSnapshots();
-    if (snapshots.getAgeSeconds() < 0 && snapshots.getFailures() > 0) {
+    if (snapshots.getFailing() || (snapshots.getAgeSeconds() < 0 && snapshots.getFailures() > 0)) {
       found.add(
           new Finding(
               false,

@@ -1,0 +1,128 @@
+package io.metastore.tools.command;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.metastore.api.ConnectOptions;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.client.EtcdMethods;
+import io.metastore.client.RemoteMember;
+import io.metastore.core.message.ClusterReport;
+import io.metastore.core.message.OverviewRequest;
+import io.metastore.core.message.TrafficReport;
+import io.metastore.tools.ExitCodes;
+import io.metastore.tools.terminal.CommandFailure;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reader of a cluster's reports. It keeps its connection and its login while they work, and then
+ * tries each endpoint. Belongs to one thread.
+ */
+final class OverviewClient implements AutoCloseable {
+  /** Time for which a member waits for a silent one before it reports. */
+  private static final Duration SILENCE = Duration.ofSeconds(2);
+
+  private final ConnectOptions options;
+  private @Nullable RemoteMember member;
+
+  OverviewClient(ConnectOptions options) {
+    this.options = options;
+  }
+
+  TrafficReport traffic() throws IOException {
+    Map<URI, Status> failures = new LinkedHashMap<>();
+    return read(EtcdMethods.TRAFFIC, options.endpoints(), options.requestTimeout(), failures)
+        .orElseThrow(() -> explain(failures));
+  }
+
+  /**
+   * Returns what the members know of themselves. etcd gives a report without members.
+   *
+   * @param silent endpoints to try last
+   * @return empty if no endpoint answers
+   */
+  Optional<ClusterReport> cluster(List<URI> silent) throws IOException {
+    Map<URI, Status> failures = new LinkedHashMap<>();
+    List<URI> endpoints =
+        options.endpoints().stream().sorted(Comparator.comparing(silent::contains)).toList();
+    Optional<ClusterReport> report =
+        read(EtcdMethods.CLUSTER, endpoints, options.requestTimeout().plus(SILENCE), failures);
+    return report.isEmpty() && failures.values().stream().anyMatch(OverviewClient::isUnknownCall)
+        ? Optional.of(ClusterReport.getDefaultInstance())
+        : report;
+  }
+
+  private <R> Optional<R> read(
+      MethodDescriptor<OverviewRequest, R> method,
+      List<URI> endpoints,
+      Duration timeout,
+      Map<URI, Status> failures)
+      throws IOException {
+    if (member != null) {
+      try {
+        return Optional.of(member.call(method, OverviewRequest.getDefaultInstance(), timeout));
+      } catch (StatusRuntimeException e) {
+        close(); // the member has stopped, or the token has expired
+      }
+    }
+    for (URI endpoint : endpoints) {
+      member = RemoteMember.open(endpoint, options);
+      try {
+        member.logIn();
+        return Optional.of(member.call(method, OverviewRequest.getDefaultInstance(), timeout));
+      } catch (StatusRuntimeException e) {
+        close();
+        failures.put(endpoint, e.getStatus());
+        if (isDenied(e.getStatus())
+            || (isUnknownCall(e.getStatus()) && method.equals(EtcdMethods.CLUSTER))) {
+          break;
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isUnknownCall(Status status) {
+    return status.getCode() == Status.Code.UNIMPLEMENTED;
+  }
+
+  private static boolean isDenied(Status status) {
+    return ClusterFailures.exitCode(ErrorCode.ofText(String.valueOf(status.getDescription())))
+        == ExitCodes.DENIED;
+  }
+
+  private static CommandFailure explain(Map<URI, Status> failures) {
+    List<String> reasons = new ArrayList<>();
+    for (Map.Entry<URI, Status> failure : failures.entrySet()) {
+      Status status = failure.getValue();
+      if (isDenied(status)) {
+        return new CommandFailure(
+            ExitCodes.DENIED,
+            "--callers needs a user with the role root (--user): " + status.getDescription());
+      }
+      reasons.add(
+          failure.getKey()
+              + (isUnknownCall(status)
+                  ? " runs etcd or an earlier release, which does not report its callers"
+                  : ": " + RemoteMember.reason(status)));
+    }
+    return new CommandFailure(ExitCodes.UNAVAILABLE, String.join("; ", reasons));
+  }
+
+  @Override
+  public void close() {
+    if (member != null) {
+      member.close();
+      member = null;
+    }
+  }
+}

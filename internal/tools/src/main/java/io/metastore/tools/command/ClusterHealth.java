@@ -58,12 +58,12 @@ final class ClusterHealth {
   /**
    * Judges a cluster.
    *
-   * @param overview empty if no member has sent one
+   * @param overview null if no member has sent one
    * @param failure the reason why the cluster serves no linearizable read
    */
   ClusterHealth(
       Map<ClusterMember, StatusReport> members,
-      Optional<ClusterReport> overview,
+      @Nullable ClusterReport overview,
       @Nullable String failure) {
     Map<Long, String> reasons = new HashMap<>();
     members.forEach(
@@ -72,7 +72,7 @@ final class ClusterHealth {
             if (!member.clientUrls().isEmpty()) {
               reasons.put(member.id(), ClusterFailures.reason(e));
             }
-          } else if (overview.map(all -> lacksAnswer(all, member)).orElse(true)) {
+          } else if (overview == null || lacksAnswer(overview, member)) {
             notes.add(
                 "The backups, disks and certificates of "
                     + name(member)
@@ -80,7 +80,8 @@ final class ClusterHealth {
           }
         });
     serves = failure == null && knowsLeader(members);
-    cluster = ClientView.of(members, overview.orElse(ClusterReport.getDefaultInstance()));
+    cluster =
+        ClientView.of(members, overview == null ? ClusterReport.getDefaultInstance() : overview);
     findings = new ClusterFindings(cluster, serves, reasons);
     if (failure != null) {
       problems.put(failure, TextStyle.RED);
@@ -135,7 +136,7 @@ final class ClusterHealth {
             .flatMap(member -> member.getKey().clientUrls().stream())
             .toList();
     return new ClusterHealth(
-        members, members.isEmpty() ? Optional.empty() : overview.cluster(silent), failure);
+        members, members.isEmpty() ? null : overview.cluster(silent).orElse(null), failure);
   }
 
   private static void read(Metastore store) {

@@ -5,7 +5,6 @@ import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.CommandFailure;
 import java.io.IOException;
 import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 
 /** Command {@code metastore status}. */
@@ -42,7 +41,7 @@ final class StatusCommand extends ClientCommand {
       return failure;
     }
     String reason = String.valueOf(failure.getMessage());
-    int exitCode = print(new ClusterHealth(Map.of(), Optional.empty(), reason));
+    int exitCode = print(new ClusterHealth(Map.of(), null, reason));
     out().flush();
     return new CommandFailure(exitCode, reason);
   }

@@ -75,7 +75,7 @@ public final class ClusterFindings {
 
   /** Returns {@code leader}, {@code follower}, {@code learner} or {@code replica}. */
   public String role(Entry entry) {
-    if (entry.equals(leader)) {
+    if (leader != null && leader.equals(entry)) {
       return "leader";
     }
     if (entry.getMember().getMetastoreReplica()) {
@@ -313,7 +313,7 @@ public final class ClusterFindings {
           new Finding(
               false,
               "Member " + name + " cannot write to the archive",
-              "Its log has the reason. Check --archive-dir."));
+              "Its log has the reason. Check --archive-dir, and that no other cluster uses it."));
     }
   }
 

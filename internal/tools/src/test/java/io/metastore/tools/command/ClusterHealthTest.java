@@ -16,12 +16,10 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class ClusterHealthTest {
-  private static final Optional<ClusterReport> OF_ETCD =
-      Optional.of(ClusterReport.getDefaultInstance());
+  private static final ClusterReport OF_ETCD = ClusterReport.getDefaultInstance();
 
   private static StatusReport answer(long applied, long bytes, String version) {
     return new StatusReport.Answered(
@@ -135,15 +133,11 @@ final class ClusterHealthTest {
                   .setReport(report)
                   .getMemberBuilder()
                   .setID(1);
-              ClusterHealth health =
-                  new ClusterHealth(members, Optional.of(overview.build()), null);
+              ClusterHealth health = new ClusterHealth(members, overview.build(), null);
               assertEquals(Level.DEGRADED, health.level());
               assertTrue(health.row().json().contains(problem), health.row()::json);
             });
     assertTrue(
-        new ClusterHealth(members, Optional.empty(), null)
-            .row()
-            .json()
-            .contains("n1 could not be checked"));
+        new ClusterHealth(members, null, null).row().json().contains("n1 could not be checked"));
   }
 }

@@ -22,7 +22,9 @@ case $(etcd --version) in
 esac
 "$restorer" snapshot restore --help 2>&1 | grep -q -e --data-dir \
   || fail "this etcd needs the $restorer of its release on the PATH"
-[ ! -e "$data/member" ] || fail "$data has the data of an etcd: move it away, or set DATA"
+# MetaStore leaves a text in the place of etcd's database.
+[ ! -e "$data/member" ] || head -c 40 "$data/member/snap/db" 2> /dev/null | grep -q '^This is not a database' \
+  || fail "$data has the data of an etcd: move it away, or set DATA"
 ! etcdctl --endpoints="$client" endpoint status > /dev/null 2>&1 \
   || fail "a server answers at $client: stop it, or set CLIENT"
 [ -d "$data" ] || (umask 077 && mkdir -p "$data")
@@ -44,6 +46,7 @@ metastore migrate --from="$metastore" --fence
 metastore snapshot save --endpoints="$metastore" --format=etcd "$work/snapshot.db"
 "$restorer" snapshot restore "$work/snapshot.db" --data-dir="$work/data" --name=etcd \
   --initial-cluster="etcd=$peer" --initial-advertise-peer-urls="$peer"
+[ ! -e "$data/member" ] || mv "$data/member" "$work/placeholder"
 mv "$work/data/member" "$data"
 
 etcd --name=etcd --data-dir="$data" --listen-client-urls="$client" \

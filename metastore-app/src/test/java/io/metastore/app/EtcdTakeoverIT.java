@@ -60,6 +60,9 @@ final class EtcdTakeoverIT {
     Map<String, String> log = Tree.contents(member.resolve("wal"));
     ServerProcess.start(folder, "--name=n1").kill();
     // As after a crash just before the end of the takeover.
+    Path former = folder.resolve("data/etcd-before-takeover");
+    Files.move(member, folder.resolve("placeholder"));
+    Files.move(former, member);
     Files.move(folder.resolve("data/identity"), folder.resolve("data/unfinished-restore"));
     try (ServerProcess server = ServerProcess.start(folder, "--name=n1")) {
       assertServes("saved", server);
@@ -68,8 +71,8 @@ final class EtcdTakeoverIT {
     try (ServerProcess server = ServerProcess.start(folder, "--name=n1")) {
       assertServes("later", server);
     }
-    assertEquals(database, Tree.contents(member.resolve("snap")));
-    assertEquals(log, Tree.contents(member.resolve("wal")));
+    assertEquals(database, Tree.contents(former.resolve("snap")));
+    assertEquals(log, Tree.contents(former.resolve("wal")));
 
     etcdctl("snapshot", "restore", "saved.db", "--data-dir=again");
     Files.copy(
@@ -124,5 +127,73 @@ final class EtcdTakeoverIT {
   private String peerUrl(String name) throws Exception {
     return "http://127.0.0.1:"
         + ServerProcess.peerPort(Files.createDirectories(folder.resolve(name)));
+  }
+
+  private void assertNoBackup(String reason) {
+    for (String source : List.of("data", "data/member/snap/db")) {
+      Command restore =
+          Command.inThisJvm(
+              "snapshot",
+              "restore",
+              folder.resolve(source),
+              "--skip-hash-check",
+              "--data-dir=" + folder.resolve("restored"));
+      assertEquals(4, restore.exitCode(), restore::toString);
+      assertTrue(restore.errors().contains(reason), restore::toString);
+    }
+  }
+
+  @Test
+  void etcdsFilesAreNoBackupAfterAnyStepOfATakeover() throws Exception {
+    etcdctl("snapshot", "restore", "saved.db", "--data-dir=data");
+    Path member = folder.resolve("data/member");
+    ServerProcess.start(folder).kill();
+    assertNoBackup("placeholder");
+
+    // As after a crash between the move and the placeholder.
+    Files.move(member, folder.resolve("first"));
+    ServerProcess.start(folder).kill();
+    assertNoBackup("placeholder");
+
+    // As after a crash before the move, and as release 0.5 leaves it.
+    Files.move(member, folder.resolve("second"));
+    Files.move(folder.resolve("data/etcd-before-takeover"), member);
+    assertNoBackup("lacks all writes since");
+    try (ServerProcess server = ServerProcess.start(folder)) {
+      assertServes("saved", server);
+    }
+    assertNoBackup("placeholder");
+  }
+
+  @Test
+  void underTheNameEtcdScriptsSeeDataButACopyOfThatFolderStartsNoEmptyMember() throws Exception {
+    Path home = Files.createDirectory(folder.resolve("home"));
+    try (ServerProcess server =
+        ServerProcess.launch(
+            List.of(Command.metastore("etcd")),
+            Map.of("METASTORE_JAVA_OPTS", ServerProcess.JAVA_OPTIONS),
+            home,
+            FreePorts.next())) {
+      server.awaitLine("grpc service status changed");
+    }
+    assertTrue(Files.isRegularFile(home.resolve("data/member/snap/db")));
+    Files.move(
+        home.resolve("data/member"),
+        Files.createDirectory(folder.resolve("data")).resolve("member"));
+    assertRefused("holds no data");
+  }
+
+  @Test
+  void anAlarmOfTheSnapshotIsLogged() throws Exception {
+    try (Etcd etcd = Etcd.start(Files.createDirectory(folder.resolve("fenced")))) {
+      Command fence = Command.inThisJvm("migrate", "--from=" + etcd.endpoint(), "--fence");
+      assertEquals(0, fence.exitCode(), fence::toString);
+      etcdctl("--endpoints=" + etcd.endpoint(), "snapshot", "save", "fenced.db");
+    }
+    etcdctl("snapshot", "restore", "fenced.db", "--data-dir=data");
+    try (ServerProcess server = ServerProcess.start(folder)) {
+      assertTrue(
+          server.errors().matches("(?s).*the backup has an alarm.*CORRUPT.*"), server.errors());
+    }
   }
 }

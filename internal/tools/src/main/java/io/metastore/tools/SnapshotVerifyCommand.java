@@ -5,8 +5,10 @@ import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.SeriesCheck;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.location.Location;
+import io.metastore.backup.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -31,7 +33,7 @@ public final class SnapshotVerifyCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "<directory>",
       description =
-          "Archive, or one series in it. May be s3://bucket/prefix, or a scheduled snapshot there.")
+          "Snapshot file, archive, or one series in it. May be s3://bucket/prefix, or a scheduled snapshot there.")
   private String address = "";
 
   /** Creates the command, which prints to a stream. */
@@ -41,6 +43,10 @@ public final class SnapshotVerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    if (!address.contains("://") && Files.isRegularFile(Path.of(address))) {
+      out.println(address + " is intact: revision " + SnapshotFile.verify(Path.of(address)));
+      return 0;
+    }
     Location archive =
         ArchivePoint.remote(spec, address).orElseGet(() -> Location.of(Path.of(address)));
     if (!archive.path().isEmpty()) {

@@ -30,6 +30,11 @@ final class EtcdDataCheck {
     Path ours = config.member().dataDirectory();
     boolean unnamed = config.hasDefaultDataDirectory();
     Path etcd = unnamed ? Path.of(config.member().name() + ".etcd").toAbsolutePath() : ours;
+    if (unnamed && !StoppedMember.isIn(ours) && EtcdTakeover.hasFormerFiles(etcd)) {
+      throw new ConfigException(
+          "%s holds data that were taken over from etcd, and this member would be empty: add --data-dir"
+              .formatted(etcd));
+    }
     // etcd lets only its own user look into its directory.
     boolean closed = unnamed && Files.isDirectory(etcd) && !Files.isExecutable(etcd);
     if (!closed && !EtcdDirectory.isOne(etcd)) {

@@ -2,7 +2,9 @@ package io.metastore.app.cli;
 
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.app.config.ConfigException;
+import io.metastore.app.config.Dialect;
 import io.metastore.app.config.ServerConfig;
+import io.metastore.backup.etcd.DatabasePlaceholder;
 import io.metastore.backup.etcd.EtcdDirectory;
 import io.metastore.backup.etcd.RestoredCluster;
 import io.metastore.backup.etcd.TakeoverMark;
@@ -15,6 +17,7 @@ import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +54,8 @@ final class EtcdTakeover {
     }
     Path wal = EtcdDirectory.wal(directory, config.engine().log().directory().orElse(directory));
     Optional<RestoredCluster> restored = read(wal);
-    if (used && (restored.isPresent() || TakeoverMark.exists(directory))) {
+    if (used
+        && (restored.isPresent() || TakeoverMark.exists(directory) || hasFormerFiles(directory))) {
       throw new ConfigException(
           ("%s: has a member's data, and other data of etcd in %s. To start from etcd's data, move"
                   + " everything else out of the directory. To keep the member's data, move that folder away")
@@ -71,6 +75,38 @@ final class EtcdTakeover {
       var unused = restore.run(etcd.contents(), 0);
     }
     return true;
+  }
+
+  /**
+   * Leaves a placeholder instead of etcd's database, after a takeover and under the name etcd. The
+   * member does not need it, so a failure is only logged.
+   */
+  static void leavePlaceholder(ServerConfig config, Dialect dialect) {
+    Path directory = config.member().dataDirectory();
+    boolean wanted =
+        dialect == Dialect.ETCD || TakeoverMark.exists(directory) || hasFormerFiles(directory);
+    if (!wanted || !StoppedMember.isIn(directory)) {
+      return;
+    }
+    // Release 0.5 takes the placeholder for a database. It needs the mark to pass over etcd's files
+    // in a
+    // --wal-dir, and to join anew. Otherwise a mark only makes it refuse a copied directory.
+    boolean marked =
+        config.engine().log().directory().isPresent()
+            || config.membership().automatic().isPresent();
+    try {
+      DatabasePlaceholder.write(directory, marked);
+    } catch (IOException e) {
+      LOG.atWarn()
+          .addKeyValue("because", FileErrors.describe(e))
+          .log(
+              "no placeholder in member/snap/db; scripts for etcd may find no data there, or old data");
+    }
+  }
+
+  /** Returns true if a takeover has moved etcd's files aside. */
+  static boolean hasFormerFiles(Path directory) {
+    return Files.exists(directory.resolve(DatabasePlaceholder.FORMER_FILES));
   }
 
   private static Optional<RestoredCluster> read(Path wal) {

@@ -198,6 +198,7 @@ final class ServeCommand implements Callable<Integer> {
       if (!EtcdTakeover.run(config, engine)) {
         warn(EtcdDataCheck.run(config));
       }
+      EtcdTakeover.leavePlaceholder(config, dialect);
       return serve(config, engine, notifier);
     }
   }
@@ -215,7 +216,13 @@ final class ServeCommand implements Callable<Integer> {
     Server.NodeStarter nodes =
         options -> Node.startWith(options, automatic.orElse(null), config.engine().backups());
     try {
-      ProcessEnd.Start start = () -> Server.start(config, engine, nodes);
+      ProcessEnd.Start start =
+          () -> {
+            Server started = Server.start(config, engine, nodes);
+            // A new member has its directory only now.
+            EtcdTakeover.leavePlaceholder(config, dialect);
+            return started;
+          };
       Server server = end.start(start);
       notifier.listening(server.node());
       Banner.print(config, out);

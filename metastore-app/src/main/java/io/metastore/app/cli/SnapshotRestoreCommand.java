@@ -9,6 +9,7 @@ import io.metastore.app.config.Settings;
 import io.metastore.app.config.value.Setting;
 import io.metastore.app.plugin.StorageEngines;
 import io.metastore.backup.archive.RestorePoint;
+import io.metastore.backup.etcd.DatabasePlaceholder;
 import io.metastore.backup.etcd.EtcdDirectory;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.location.Location;
@@ -143,6 +144,9 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     Path file = Path.of(remote.isEmpty() ? source : "");
     boolean isArchive = remote.map(url -> url.path().isEmpty()).orElse(Files.isDirectory(file));
     boolean ofEtcd = remote.isEmpty() && EtcdDirectory.isOne(file);
+    if (remote.isEmpty()) {
+      DatabasePlaceholder.refuseAsBackup(file);
+    }
     if (etcdWal != null && !ofEtcd) {
       throw new ParameterException(
           spec.commandLine(),

@@ -364,4 +364,13 @@ final class SnapshotCommandTest {
       member.shutdownNow();
     }
   }
+
+  @ParameterizedTest
+  @EnumSource
+  void aSnapshotFileIsVerified(SnapshotFormat format) throws IOException {
+    Path file = snapshot(format);
+    assertEquals(0, run("snapshot", "verify", file), this::err);
+    Files.writeString(file, "damage", StandardOpenOption.APPEND);
+    assertRefused(DATA, file.toString(), "snapshot", "verify", file);
+  }
 }

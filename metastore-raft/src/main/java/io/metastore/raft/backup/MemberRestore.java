@@ -205,6 +205,7 @@ public record MemberRestore(
       directory.complete(
           found(directory, filled),
           ClusterVersion.of(filled.header().getVersion().getNumber()).orElseThrow());
+      RestoredAlarms.warn(name, filled.state());
       return Restored.of(filled.state());
     } catch (BackupException e) {
       throw e;

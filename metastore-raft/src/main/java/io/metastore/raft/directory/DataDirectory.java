@@ -247,6 +247,7 @@ public final class DataDirectory implements AutoCloseable {
           path, "holds a restore that was interrupted: run it again, or name another directory");
     }
     MemberFiles.requireVacant(path);
+    MemberFiles.requireNoPlaceholder(path);
     MemberFiles.requireNoneBelow(path);
   }
 

@@ -2,6 +2,7 @@ package io.metastore.raft.directory;
 
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.file.LockFile;
+import io.metastore.backup.etcd.DatabasePlaceholder;
 import io.metastore.backup.etcd.EtcdDirectory;
 import io.metastore.backup.etcd.TakeoverMark;
 import io.metastore.raft.options.StartException;
@@ -77,6 +78,16 @@ public final class MemberFiles {
             + " away; otherwise name a new directory");
   }
 
+  /** Refuses to begin empty where somebody has brought back only etcd's folder of a member. */
+  static void requireNoPlaceholder(Path directory) throws StartException {
+    if (DatabasePlaceholder.isIn(directory) && !SetAside.wasUsed(directory)) {
+      throw DataDirectory.refused(
+          directory,
+          "has only the folder member of a former member, which holds no data: copy the whole"
+              + " data directory, or restore a snapshot. To begin empty, delete that folder");
+    }
+  }
+
   /** Refuses to found a member in the folder above the data that its operator has meant. */
   static void requireNoneBelow(Path directory) throws IOException, StartException {
     for (Path child : StoreFolders.entries(directory)) {
@@ -121,7 +132,8 @@ public final class MemberFiles {
    * cluster and the certificates stay, because they are older.
    */
   static void removeData(Path directory) throws IOException {
-    // The identity first: without it the other files have no owner.
+    DatabasePlaceholder.delete(directory);
+    // The identity before the data: without it the other files have no owner.
     Files.deleteIfExists(directory.resolve(DataDirectory.IDENTITY_FILE));
     Files.deleteIfExists(directory.resolve(DataDirectory.IDENTITY_UNFINISHED));
     for (Path entry : data(directory)) {

@@ -44,7 +44,7 @@ public final class EtcdDirectory implements Closeable {
     Path database = directory.resolve(DATABASE);
     // etcd lets only its own user into "member".
     Path member = directory.resolve("member");
-    return Files.exists(database)
+    return (Files.exists(database) && !DatabasePlaceholder.isIn(directory))
         || Files.exists(directory.resolve(WAL))
         || (Files.isDirectory(member) && !Files.isExecutable(member));
   }

@@ -24,6 +24,10 @@ public final class TakeoverMark {
     DurableFiles.syncName(directory.resolve(FILE));
   }
 
+  static void delete(Path directory) throws IOException {
+    Files.deleteIfExists(directory.resolve(FILE));
+  }
+
   /** Returns true if there is a mark and a database, which may have changed since. */
   public static boolean exists(Path directory) {
     return Files.exists(directory.resolve(FILE))

@@ -2,6 +2,7 @@ package io.metastore.backup.snapshot;
 
 import io.metastore.backup.BackupException;
 import io.metastore.backup.BackupSource;
+import io.metastore.backup.etcd.DatabasePlaceholder;
 import io.metastore.backup.etcd.EtcdFile;
 import io.metastore.backup.etcd.EtcdFileBuilder;
 import io.metastore.backup.file.BackupFile;
@@ -11,6 +12,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Snapshot file that is open for reading.
@@ -20,7 +22,6 @@ import java.nio.file.Path;
  */
 public record SnapshotFile(Path path, SnapshotFormat format, long bytes, BackupSource contents)
     implements Closeable {
-  private static final int START_BYTES = 32;
 
   /**
    * Opens a file.
@@ -30,17 +31,38 @@ public record SnapshotFile(Path path, SnapshotFormat format, long bytes, BackupS
    * @throws BackupException if the file is damaged or has an unknown format
    */
   public static SnapshotFile open(Path path, boolean hashRequired) throws IOException {
+    DatabasePlaceholder.refuseAsBackup(path);
     byte[] start;
     try (InputStream in = Files.newInputStream(path)) {
-      start = in.readNBytes(START_BYTES);
+      start = in.readNBytes(Packers.START_BYTES);
     }
     if (start.length == 0) {
       throw new BackupException(path + " is empty; use another backup");
+    }
+    Optional<String> packer = BackupFile.isOne(start) ? Optional.empty() : Packers.of(start);
+    if (packer.isPresent()) {
+      throw new BackupException(path + " is packed with " + packer.get() + ": unpack it first");
     }
     return BackupFile.isOne(start)
         ? new SnapshotFile(path, SnapshotFormat.METASTORE, Files.size(path), BackupFile.open(path))
         : new SnapshotFile(
             path, SnapshotFormat.ETCD, Files.size(path), EtcdFile.open(path, hashRequired));
+  }
+
+  /**
+   * Reads a file to its end, and returns its revision.
+   *
+   * @throws BackupException if a restore would refuse the file
+   */
+  public static long verify(Path path) throws IOException {
+    try (SnapshotFile file = open(path, true)) {
+      if (file.contents() instanceof BackupFile own) {
+        own.verify();
+      } else {
+        var unused = SnapshotStatus.of(file);
+      }
+      return file.contents().header().getRevision();
+    }
   }
 
   /**

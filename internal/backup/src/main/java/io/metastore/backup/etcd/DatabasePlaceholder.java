@@ -1,0 +1,118 @@
+package io.metastore.backup.etcd;
+
+import io.metastore.api.file.DurableFiles;
+import io.metastore.backup.BackupException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Arrays;
+
+/**
+ * Text file in the place of etcd's {@code member/snap/db}. Start scripts take it as the sign that a
+ * member has data. etcd and its tools fail on it, so none of them gives an old or an empty store.
+ * Stateless.
+ */
+public final class DatabasePlaceholder {
+  /** Folder of the data directory that has etcd's files after a takeover. */
+  public static final String FORMER_FILES = "etcd-before-takeover";
+
+  // A placeholder is recognised by this text, so it never changes.
+  private static final byte[] TEXT =
+      """
+      This is not a database. MetaStore keeps this member's data beside the folder "member".
+      For a backup, run: metastore snapshot save
+      """
+          .getBytes(StandardCharsets.US_ASCII);
+
+  private DatabasePlaceholder() {}
+
+  /** Returns true if a data directory has a placeholder. */
+  public static boolean isIn(Path directory) {
+    return isOne(directory.resolve(EtcdDirectory.DATABASE));
+  }
+
+  private static boolean isOne(Path file) {
+    try {
+      return Files.size(file) == TEXT.length && Arrays.equals(Files.readAllBytes(file), TEXT);
+    } catch (IOException e) {
+      return false; // a file that cannot be read may be a database
+    }
+  }
+
+  /**
+   * Gives the directory of a member a placeholder, unless etcd has files there that were not taken
+   * over. Those that were move to {@link #FORMER_FILES}. After a crash, another call completes
+   * this.
+   *
+   * @param marked true to keep a {@link TakeoverMark} for the placeholder
+   */
+  public static void write(Path directory, boolean marked) throws IOException {
+    boolean occupied = EtcdDirectory.isOne(directory);
+    if (occupied && !TakeoverMark.holds(directory)) {
+      return;
+    }
+    if (!isIn(directory)) {
+      Path database = directory.resolve(EtcdDirectory.DATABASE);
+      // Written first, so that a full disk changes nothing, and the name is missing only for an
+      // instant.
+      Path prepared = directory.resolve("member-placeholder.tmp");
+      DurableFiles.write(prepared, TEXT);
+      if (occupied) {
+        DurableFiles.rename(directory.resolve("member"), unusedName(directory));
+      }
+      TakeoverMark.delete(directory);
+      Path folder = Files.createDirectories(database.resolveSibling(""));
+      DurableFiles.replace(prepared, database);
+      DurableFiles.syncName(folder);
+      DurableFiles.syncDirectory(directory);
+    }
+    if (!marked) {
+      TakeoverMark.delete(directory);
+    } else if (!TakeoverMark.holds(directory)) {
+      TakeoverMark.write(directory);
+    }
+  }
+
+  private static Path unusedName(Path directory) {
+    Path name = directory.resolve(FORMER_FILES);
+    for (int i = 2; Files.exists(name, LinkOption.NOFOLLOW_LINKS); i++) {
+      name = directory.resolve(FORMER_FILES + "-" + i);
+    }
+    return name;
+  }
+
+  /** Removes the placeholder of a directory, if it has one. */
+  public static void delete(Path directory) throws IOException {
+    if (isIn(directory)) {
+      TakeoverMark.delete(directory);
+      Files.delete(directory.resolve(EtcdDirectory.DATABASE));
+    }
+  }
+
+  /**
+   * Checks a file or a data directory that is to be read as a backup.
+   *
+   * @throws BackupException if it has a placeholder, or a database that was taken over and has not
+   *     moved yet
+   */
+  public static void refuseAsBackup(Path source) throws IOException {
+    Path file = Files.isDirectory(source) ? source.resolve(EtcdDirectory.DATABASE) : source;
+    String remedy =
+        "For the current data, run metastore snapshot save, with --data-dir if the member is stopped";
+    if (isOne(file)) {
+      throw new BackupException(
+          file + " is a placeholder of MetaStore, and has no data. " + remedy);
+    }
+    Path real = Files.isRegularFile(file) ? file.toRealPath() : file;
+    if (real.endsWith(EtcdDirectory.DATABASE)
+        && TakeoverMark.exists(real.resolve("../../..").normalize())) {
+      throw new BackupException(
+          file
+              + " lacks all writes since MetaStore took it over. "
+              + remedy
+              + ". For the old data, restore a copy of this file with --skip-hash-check");
+    }
+  }
+}

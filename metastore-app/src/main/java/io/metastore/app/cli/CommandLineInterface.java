@@ -162,7 +162,7 @@ public final class CommandLineInterface {
     commands.forEach((name, command) -> line.addSubcommand(name, command.get()));
     PrintStream err = streams.err();
     line.setOut(new PrintWriter(out, true, out.charset()));
-    line.setErr(new PrintWriter(err, true, err.charset()));
+    line.setErr(new SafeLines(err));
     line.setUsageHelpWidth(HELP_WIDTH);
     line.setExpandAtFiles(false);
     line.setParameterExceptionHandler((e, typed) -> invalid(e));
@@ -225,13 +225,13 @@ public final class CommandLineInterface {
   private static int invalid(ParameterException e) {
     CommandLine command = e.getCommandLine();
     String name = command.getCommandSpec().qualifiedName();
-    report(command, SafeText.of(reason(e) + " (" + name + " --help lists all)"));
+    report(command, reason(e) + " (" + name + " --help lists all)");
     return ExitCodes.USAGE;
   }
 
   /** Prints the reason why a command ends. */
   static void report(CommandLine command, String reason) {
-    command.getErr().println(errorLine(command.getCommandName(), reason));
+    command.getErr().println(errorLine(command.getCommandName(), SafeText.of(reason)));
   }
 
   private static String errorLine(String command, String reason) {
@@ -277,7 +277,7 @@ public final class CommandLineInterface {
       return e instanceof StartException refusal ? exitCode(refusal) : ExitCodes.USAGE;
     }
     if (e instanceof CommandFailure failure) {
-      report(command, SafeText.of(firstLine(failure)));
+      report(command, firstLine(failure));
       return failure.exitCode();
     }
     if (e instanceof IOException failure) {
@@ -306,6 +306,21 @@ public final class CommandLineInterface {
 
   private static String firstLine(Exception e) {
     return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+  }
+
+  /**
+   * Standard error, whose lines may quote files and servers. Only progress, which ends no line,
+   * controls the terminal.
+   */
+  private static final class SafeLines extends PrintWriter {
+    SafeLines(PrintStream err) {
+      super(err, true, err.charset());
+    }
+
+    @Override
+    public void println(String line) {
+      super.println(SafeText.of(String.valueOf(line)));
+    }
   }
 
   /** Command {@code metastore} without a subcommand. */

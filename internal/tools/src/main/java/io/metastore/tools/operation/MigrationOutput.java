@@ -3,6 +3,7 @@ package io.metastore.tools.operation;
 import io.metastore.client.RemoteSnapshot;
 import io.metastore.tools.ProgressLine;
 import io.metastore.tools.migrate.MigrationProgress;
+import io.metastore.tools.terminal.SafeText;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +27,7 @@ final class MigrationOutput implements MigrationProgress, RemoteSnapshot.Progres
   @Override
   public void step(String text) {
     line.print("");
-    out.println(text);
+    out.println(SafeText.of(text));
   }
 
   @Override

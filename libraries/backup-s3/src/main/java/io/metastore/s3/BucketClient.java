@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.UnknownHostException;
 import java.nio.file.NoSuchFileException;
+import java.security.InvalidAlgorithmParameterException;
+import java.security.cert.CertPathBuilderException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Function;
@@ -79,6 +81,14 @@ final class BucketClient {
     }
     if (failure instanceof UnknownHostException) {
       return "unknown host " + failure.getMessage();
+    }
+    if (failure instanceof CertPathBuilderException) {
+      return "the server's certificate is from an unknown CA: name a trust store by -Djavax.net.ssl.trustStore";
+    }
+    if (failure instanceof InvalidAlgorithmParameterException
+        && String.valueOf(failure.getMessage()).contains("trustAnchors")) {
+      return "the trust store shows no certificate: check -Djavax.net.ssl.trustStore and"
+          + " -Djavax.net.ssl.trustStorePassword";
     }
     if (failure.getCause() != null) {
       return reason(failure.getCause());

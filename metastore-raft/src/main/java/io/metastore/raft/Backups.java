@@ -52,6 +52,7 @@ record Backups(List<BackupPlan> plans) {
         throw new StartException("the target of backups cannot be used: " + e.getMessage(), e);
       }
     }
+    plans.forEach(plan -> BackupDoubts.warn(plan, options.member()));
     return new Backups(List.copyOf(plans));
   }
 

@@ -16,8 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.LocalTime;
-import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -102,6 +100,7 @@ final class ClusterSettings {
       }
     }
     boolean namesAddresses = values.containsKey(AUTO + "addresses");
+    BackupValues.warnOfEmptyTargets(PREFIX, values);
     values.values().removeIf(String::isEmpty);
     if (!bool(AUTO + "enabled", true)) {
       AUTOMATIC.forEach(values::remove);
@@ -262,15 +261,8 @@ final class ClusterSettings {
       refuseBeside(group + "every-seconds", List.of(group + "daily-at"));
       return plan.every(seconds(group + "every-seconds"));
     }
-    return with(plan, group + "daily-at", (old, text) -> old.dailyAt(timesOfDay(text)));
-  }
-
-  private static List<LocalTime> timesOfDay(String text) {
-    try {
-      return Stream.of(text.split(",", -1)).map(String::strip).map(LocalTime::parse).toList();
-    } catch (DateTimeParseException e) {
-      throw new IllegalArgumentException(text + " is not of the form 03:00 or 03:00,15:00", e);
-    }
+    return with(
+        plan, group + "daily-at", (old, text) -> old.dailyAt(BackupValues.timesOfDay(text)));
   }
 
   AutoCluster automatic() {

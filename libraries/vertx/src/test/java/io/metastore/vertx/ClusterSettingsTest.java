@@ -15,9 +15,12 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,7 +53,7 @@ final class ClusterSettingsTest {
     String text =
         """
         archive.target=s3://b/p
-        archive.daily-at=03:00, 15:30
+        archive.daily-at=3:00, 15:30
         archive.log-interval-seconds=5
         archive.retention-seconds=3600
         archive.restore-lost-cluster=true
@@ -96,5 +99,19 @@ final class ClusterSettingsTest {
     read(name + "=a:1;A.enabled=false");
     read(name + "=a:1;A.addresses=");
     read("VERTX_METASTORE_AUTO_CLUSTER_PORT=tcp://10.0.0.1:1");
+  }
+
+  @Test
+  void anEmptyTargetOfBackupsGetsAWarning() throws IOException {
+    List<String> warnings = new ArrayList<>();
+    Logger log = Logger.getLogger(BackupValues.class.getName());
+    log.setFilter(line -> warnings.add(new SimpleFormatter().formatMessage(line)));
+    try {
+      assertEquals(List.of(), read("vertx.metastore.archive.target=").embedded().backups());
+    } finally {
+      log.setFilter(null);
+    }
+    assertEquals(
+        List.of("vertx.metastore.archive.target is empty, so these backups are off"), warnings);
   }
 }

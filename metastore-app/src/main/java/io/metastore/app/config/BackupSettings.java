@@ -13,6 +13,8 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Table of the settings for the backups that a server saves by itself. */
@@ -59,7 +61,7 @@ final class BackupSettings {
           BACKUPS,
           "duration",
           "168h",
-          Parsers.duration(Duration.ZERO),
+          duration(Duration.ZERO),
           "Length of the history in the archive; older files are removed.");
   static final Setting<Duration> ARCHIVE_INTERVAL =
       new Setting<>(
@@ -67,7 +69,7 @@ final class BackupSettings {
           BACKUPS,
           "duration",
           "1m",
-          Parsers.duration(Duration.ofSeconds(1)),
+          duration(Duration.ofSeconds(1)),
           "Longest time until a write is in the archive; at least 1s.");
   static final Setting<Duration> ARCHIVE_SNAPSHOT_INTERVAL =
       new Setting<>(
@@ -75,7 +77,7 @@ final class BackupSettings {
           BACKUPS,
           "duration",
           "24h",
-          Parsers.duration(Duration.ofSeconds(1)),
+          duration(Duration.ofSeconds(1)),
           "Time between two snapshots in the archive. A restore reads the log since the last one.");
 
   static final Setting<Boolean> ARCHIVE_RESTORE =
@@ -99,7 +101,51 @@ final class BackupSettings {
           ARCHIVE_SNAPSHOT_INTERVAL,
           ARCHIVE_RESTORE);
 
+  private static final Pattern DAYS = Pattern.compile("(\\d{1,5})([dw])");
+
   private BackupSettings() {}
+
+  /**
+   * Like the parser of Go's durations, but a duration may begin with days or weeks: {@code 7d},
+   * {@code 1d12h}.
+   */
+  private static Setting.Parser<Duration> duration(Duration min) {
+    return text -> {
+      Matcher days = DAYS.matcher(text.strip());
+      return Parsers.duration(min)
+          .parse(
+              days.lookingAt()
+                  ? days.replaceFirst(
+                      Long.parseLong(days.group(1)) * (days.group(2).equals("w") ? 168 : 24) + "h")
+                  : text);
+    };
+  }
+
+  /** Returns a warning for each kind of backup that the settings mention, but do not turn on. */
+  static List<String> warnings(Resolution found) {
+    List<String> warnings = new ArrayList<>();
+    for (Setting<String> target : List.of(SNAPSHOT_DIR, ARCHIVE_DIR)) {
+      if (found.present(target)) {
+        continue;
+      }
+      String kind = target.name().replace("-dir", "");
+      String spellings = "(?i)(metastore_|etcd_)?" + kind + "[-_]dir";
+      Stream<String> empty =
+          found.typed().keySet().stream()
+              .filter(name -> name.matches(spellings))
+              .map(name -> name + " names no target")
+              .sorted();
+      Stream<String> idle =
+          ALL.stream()
+              .filter(setting -> setting.name().startsWith(kind) && !setting.isBoolean())
+              .filter(setting -> found.value(setting).given())
+              .map(setting -> found.value(setting).spelled() + " lacks " + target.flag());
+      Stream.concat(empty, idle)
+          .findFirst()
+          .ifPresent(cause -> warnings.add(cause + ", so no " + kind + " is saved"));
+    }
+    return warnings;
+  }
 
   static List<BackupPlan> plans(Resolution found) throws ConfigException {
     List<BackupPlan> plans = new ArrayList<>();
@@ -139,12 +185,15 @@ final class BackupSettings {
   /** Parses an interval, such as {@code 6h}, or times of the day. */
   static UnaryOperator<BackupPlan> schedule(String text) throws Setting.Refusal {
     if (!text.contains(":")) {
-      Duration interval = Parsers.duration(Duration.ofSeconds(1)).parse(text);
+      Duration interval = duration(Duration.ofSeconds(1)).parse(text);
       return plan -> plan.every(interval);
     }
     try {
       List<LocalTime> times =
-          Stream.of(text.split(",", -1)).map(String::strip).map(LocalTime::parse).toList();
+          Stream.of(text.split(",", -1))
+              .map(String::strip)
+              .map(time -> LocalTime.parse(time.replaceFirst("^\\d:", "0$0")))
+              .toList();
       return plan -> plan.dailyAt(times);
     } catch (DateTimeParseException e) {
       throw new Setting.Refusal("must be an interval such as 6h, or times such as 02:30,14:30");

@@ -329,6 +329,7 @@ public record ServerConfig(
     warnings.addAll(ofUrls);
     warnings.addAll(MemoryLimit.warnings(found));
     warnings.addAll(LoggingSettings.warnings(found));
+    warnings.addAll(BackupSettings.warnings(found));
     if (found.get(RaftLogSettings.UNSAFE_NO_FSYNC)) {
       warnings.add(
           found.value(RaftLogSettings.UNSAFE_NO_FSYNC).spelled() + ": " + RaftLogSettings.UNSAFE);

@@ -10,6 +10,8 @@ import java.time.LocalTime;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /** Translation of the properties for backups and upgrades into the setup of a store. */
@@ -27,6 +29,12 @@ final class OperationSettings {
   static EmbeddedSetup apply(EmbeddedSetup plain, ConfigurableEnvironment environment) {
     OperationProperties read = StrictBinding.bind(environment, OperationProperties.class);
     EmbeddedSetup setup = plain;
+    for (String target : List.of(ARCHIVE + "target", SNAPSHOTS + "target")) {
+      if (Binder.get(environment).bind(target, String.class).map(String::isBlank).orElse(false)) {
+        LoggerFactory.getLogger(OperationSettings.class)
+            .warn("{} is empty, so these backups are off", target);
+      }
+    }
     Archive archive = read.archive();
     if (archive != null) {
       boolean restores =
@@ -78,7 +86,8 @@ final class OperationSettings {
       throw EmbeddedSettings.both(group + "every", group + "daily-at");
     }
     try {
-      return plan.dailyAt(times.stream().map(LocalTime::parse).toList());
+      return plan.dailyAt(
+          times.stream().map(time -> LocalTime.parse(time.replaceFirst("^\\d:", "0$0"))).toList());
     } catch (DateTimeParseException e) {
       throw new PropertyValue(group + "daily-at", e.getParsedString())
           .refused("is not a time of the day", "Write it as 03:00, and in YAML with quotes.");

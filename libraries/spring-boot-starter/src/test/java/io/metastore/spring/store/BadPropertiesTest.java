@@ -187,7 +187,7 @@ final class BadPropertiesTest {
         .getPropertySources()
         .addFirst(
             source(
-                "AUTO;E.archive.target=s3://b/p;E.archive.daily-at=03:00, 15:30;"
+                "AUTO;E.archive.target=s3://b/p;E.archive.daily-at=3:00, 15:30;"
                     + "E.archive.log-interval=5s;E.archive.retention=1h;"
                     + "E.archive.restore-lost-cluster=true;E.snapshots.target=my backups;"
                     + "E.snapshots.every=1m;E.snapshots.keep=2;E.finalize-upgrades-after=9s"));

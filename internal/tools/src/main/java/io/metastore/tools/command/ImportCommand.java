@@ -9,6 +9,7 @@ import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.OutputRow;
 import io.metastore.tools.terminal.OutputTable;
 import io.metastore.tools.terminal.ProgressBar;
+import io.metastore.tools.transfer.Base64Fields;
 import io.metastore.tools.transfer.KeyFile;
 import io.metastore.tools.transfer.KeyFileFormat;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -60,7 +62,18 @@ final class ImportCommand extends ClientCommand {
       description = "The server's flag of this name, which limits an entry. Default: 1572864")
   private int requestBytesMax = 1_572_864;
 
+  @Option(names = "--leased", description = "Also import keys that had a lease. They never expire.")
+  private boolean leased;
+
+  @Option(
+      names = "--base64",
+      paramLabel = "none|values|all",
+      description =
+          "Whether values, or keys and values, are in Base64. Default: by the form of the file.")
+  private Base64Fields encoding = Base64Fields.AUTO;
+
   private long keys;
+  private long skipped;
 
   @Override
   public Integer call() throws IOException {
@@ -85,19 +98,28 @@ final class ImportCommand extends ClientCommand {
               channel,
               label,
               chosen != null ? chosen : KeyFile.guessFormat(channel, label),
+              encoding,
               syntax.prefix(prefix),
               requestBytesMax - FRAMING_BYTES);
       TxnCount transactions = new TxnCount();
       try (ProgressBar bar = out().progress("Checking", channel.size())) {
         file.check(
-            entry -> {
-              keys++;
-              if (!entry.remark().isEmpty()) {
-                out().note(label + ":" + entry.line() + ": " + entry.remark());
-              }
-              transactions.add(Write.put(entry.key(), entry.value()));
-            },
-            bar::show);
+                entry -> {
+                  if (!isWanted(entry)) {
+                    skipped++;
+                    return;
+                  }
+                  keys++;
+                  if (!entry.remark().isEmpty()) {
+                    out().note(label + ":" + entry.line() + ": " + entry.remark());
+                  }
+                  transactions.add(Write.put(entry.key(), entry.value()));
+                },
+                bar::show)
+            .forEach(out()::note);
+      }
+      if (skipped > 0) {
+        out().note("Skipped " + Notation.count(skipped, "key") + " with a lease; see --leased.");
       }
       RestoreCommand.noteTransactions(out(), "import", transactions.transactions());
       work.run(file);
@@ -132,11 +154,26 @@ final class ImportCommand extends ClientCommand {
     }
   }
 
+  private boolean isWanted(KeyFile.Entry entry) {
+    return leased || !entry.leased();
+  }
+
+  private void read(KeyFile file, Consumer<KeyFile.Entry> wanted) throws IOException {
+    file.read(
+        entry -> {
+          if (isWanted(entry)) {
+            wanted.accept(entry);
+          }
+        },
+        bytes -> {});
+  }
+
   private void list(KeyFile file) throws IOException {
     try (OutputTable table = out().table()) {
-      file.read(
-          entry -> table.add(new OutputRow().with("key", entry.key()).with("value", entry.value())),
-          bytes -> {});
+      read(
+          file,
+          entry ->
+              table.add(new OutputRow().with("key", entry.key()).with("value", entry.value())));
     }
     out().note("Would write " + Notation.count(keys, "key") + ".");
   }
@@ -148,7 +185,7 @@ final class ImportCommand extends ClientCommand {
       written =
           bulk.run(
               () -> {
-                file.read(entry -> writes.add(Write.put(entry.key(), entry.value())), bytes -> {});
+                read(file, entry -> writes.add(Write.put(entry.key(), entry.value())));
                 return writes.finish();
               },
               cause -> undo(writes.previousRevision()) + " To finish it, run the import again.");
@@ -158,7 +195,8 @@ final class ImportCommand extends ClientCommand {
             new OutputRow()
                 .with("keys", written.written())
                 .with("transactions", written.transactions())
-                .with("revision", written.revision()),
+                .with("revision", written.revision())
+                .with("skipped", skipped == 0 ? null : skipped),
             "Imported %s in %s."
                 .formatted(
                     Notation.count(written.written(), "key"),

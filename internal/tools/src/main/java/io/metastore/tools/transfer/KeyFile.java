@@ -1,6 +1,7 @@
 package io.metastore.tools.transfer;
 
 import io.metastore.api.Bytes;
+import io.metastore.backup.snapshot.Packers;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.OutputTable;
@@ -10,7 +11,9 @@ import java.nio.IntBuffer;
 import java.nio.channels.FileChannel;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -27,20 +30,25 @@ import java.util.zip.CRC32C;
  * @param entryBytesMax largest size of a key and its value together
  */
 public record KeyFile(
-    FileChannel file, String name, KeyFileFormat format, Bytes prefix, int entryBytesMax) {
+    FileChannel file,
+    String name,
+    KeyFileFormat format,
+    Base64Fields encoding,
+    Bytes prefix,
+    int entryBytesMax) {
   /** A byte takes at most so many characters, as an escape of JSON. */
   private static final int CHARS_PER_BYTE_MAX = 6;
 
   private static final int BBOLT_MAGIC = 0xEDDA0CED;
-  private static final int GZIP_MAGIC = 0x1F8B;
 
   /**
    * Key with its value.
    *
    * @param line the line at which it begins, from 1
+   * @param leased true if the key had a lease where it was exported
    * @param remark what the user should know about it; empty for nothing
    */
-  public record Entry(Bytes key, Bytes value, long line, String remark) {}
+  public record Entry(Bytes key, Bytes value, long line, boolean leased, String remark) {}
 
   /** Returns JSON for a file that begins with a bracket or a brace, otherwise YAML. */
   public static KeyFileFormat guessFormat(FileChannel file, String name) throws IOException {
@@ -52,17 +60,20 @@ public record KeyFile(
   }
 
   private static void refuseSnapshot(FileChannel file, String name) throws IOException {
-    ByteBuffer start = ByteBuffer.allocate(20);
+    ByteBuffer start = ByteBuffer.allocate(Packers.START_BYTES);
     file.read(start, 0);
     if (start.getInt(16) == BBOLT_MAGIC) {
       throw new CommandFailure(
           ExitCodes.DATA, name + " is a snapshot of etcd: use `metastore snapshot restore`");
     }
-    if (start.getShort(0) == GZIP_MAGIC) {
+    Optional<String> packer = Packers.of(start.array());
+    if (packer.isPresent()) {
       throw new CommandFailure(
           ExitCodes.DATA,
           name
-              + " is compressed: unpack it. In place of a snapshot of Consul, use `consul kv export`");
+              + " is packed with "
+              + packer.get()
+              + ": unpack it. In place of a snapshot of Consul, use `consul kv export`");
     }
   }
 
@@ -72,6 +83,11 @@ public record KeyFile(
    * @param progress gets the number of bytes that are read
    */
   public void read(Consumer<Entry> entries, LongConsumer progress) throws IOException {
+    var unused = parse(entries, progress);
+  }
+
+  private List<String> parse(Consumer<Entry> entries, LongConsumer progress) throws IOException {
+    refuseSnapshot(file, name);
     boolean yaml = format == KeyFileFormat.YAML;
     SavedText text =
         new SavedText(
@@ -92,19 +108,26 @@ public record KeyFile(
                 "key and value have %d bytes, but a request holds at most %d; see --max-request-bytes"
                     .formatted(size, entryBytesMax));
           }
-          entries.accept(new Entry(key, entry.value(), entry.line(), entry.remark()));
+          entries.accept(
+              new Entry(key, entry.value(), entry.line(), entry.leased(), entry.remark()));
           progress.accept(text.position());
         };
-    new KeyFileParser(text, yaml ? new YamlTokens(text) : new JsonTokens(text), checked).parse();
+    return new KeyFileParser(
+            text, yaml ? new YamlTokens(text) : new JsonTokens(text), encoding, checked)
+        .parse();
   }
 
-  /** Reads all entries like {@link #read}, and then refuses a key that occurs twice. */
-  public void check(Consumer<Entry> entries, LongConsumer progress) throws IOException {
+  /**
+   * Reads all entries like {@link #read}, and then refuses a key that occurs twice. Returns
+   * warnings.
+   */
+  public List<String> check(Consumer<Entry> entries, LongConsumer progress) throws IOException {
     KeyOrder order = new KeyOrder();
-    read(entries.andThen(order), progress);
+    List<String> doubts = parse(entries.andThen(order), progress);
     if (!order.ascending) {
       refuseDuplicates(order.count, progress);
     }
+    return doubts.stream().map(doubt -> name + ":" + doubt).toList();
   }
 
   /** Needs four bytes for each key: only keys with equal hashes are held and compared. */

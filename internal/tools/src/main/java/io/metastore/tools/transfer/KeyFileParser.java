@@ -36,7 +36,7 @@ final class KeyFileParser {
   private static final String NESTED =
       "keys and values are text, not lists or mappings: put this one in quotes";
   private static final String PART_OF_ETCD =
-      "the keys look like etcd's Base64: import the output of `etcdctl get -w json` unchanged";
+      "the keys look like etcd's Base64: add --base64=all to decode keys and values, or --base64=none";
   private static final String LIMITED = "etcd has more keys: export them without --limit";
   private static final String NO_VALUE = "has no value, so the key gets an empty one.";
   private static final String EXPORTS =
@@ -44,15 +44,22 @@ final class KeyFileParser {
 
   private final SavedText text;
   private final FileTokens tokens;
+  private final Base64Fields encoding;
   private final Consumer<KeyFile.Entry> entries;
+  private final EncodingEvidence keys = new EncodingEvidence();
+  private final EncodingEvidence values = new EncodingEvidence();
+  private boolean hasFieldsOfEtcd;
 
-  KeyFileParser(SavedText text, FileTokens tokens, Consumer<KeyFile.Entry> entries) {
+  KeyFileParser(
+      SavedText text, FileTokens tokens, Base64Fields encoding, Consumer<KeyFile.Entry> entries) {
+    this.encoding = encoding;
     this.text = text;
     this.tokens = tokens;
     this.entries = entries;
   }
 
-  void parse() throws IOException {
+  /** Reads all entries, and returns the doubts about their encoding, each after its line number. */
+  List<String> parse() throws IOException {
     boolean empty = true;
     for (Token top = tokens.next(); top.kind() != Kind.END_OF_FILE; top = tokens.next()) {
       if (top.kind() == Kind.LIST) {
@@ -71,21 +78,41 @@ final class KeyFileParser {
     if (empty) {
       throw text.mistake(1, "the file is empty; an export without keys contains []");
     }
+    if (keys.hasEncodedPaths() || (hasFieldsOfEtcd && keys.encodedLine() > 0)) {
+      throw text.mistake(keys.encodedLine(), PART_OF_ETCD);
+    }
+    List<String> doubts = new ArrayList<>();
+    addDoubts("key", keys, doubts);
+    addDoubts("value", values, doubts);
+    return doubts;
+  }
+
+  private static void addDoubts(String field, EncodingEvidence evidence, List<String> doubts) {
+    if (evidence.encodedLine() > 0) {
+      doubts.add(
+          "%d: the %s looks like Base64, but is taken as text; see --base64."
+              .formatted(evidence.encodedLine(), field));
+    }
+    if (evidence.typedLine() > 0) {
+      doubts.add(
+          "%d: the %s looks like text, but is decoded as Base64; see --base64."
+              .formatted(evidence.typedLine(), field));
+    }
   }
 
   private void mapping() throws IOException {
     String before = "";
     // These may turn out to be fields of etcd's response.
-    List<KeyFile.Entry> leading = new ArrayList<>();
+    List<Map.Entry<Token, Token>> leading = new ArrayList<>();
     for (Token key = tokens.next(); key.kind() != Kind.CLOSE; key = tokens.next()) {
       Token value = tokens.next();
       boolean nested = value.kind() == Kind.MAPPING || value.kind() == Kind.LIST;
       if (!nested && before.isEmpty() && leading.size() < 2 && key.text().matches("count|more")) {
-        leading.add(pair(key, value));
+        leading.add(Map.entry(key, value));
         continue;
       }
       if (nested && before.isEmpty() && key.text().matches("header|kvs")) {
-        if (leading.stream().anyMatch(field -> field.value().equals(Bytes.of("true")))) {
+        if (leading.stream().anyMatch(field -> field.getValue().text().equals("true"))) {
           throw text.mistake(key.line(), LIMITED);
         }
         responseOfEtcd(key, value);
@@ -94,8 +121,14 @@ final class KeyFileParser {
       // These outputs would become keys with the names of their fields.
       String refusal =
           switch ((before + " " + key.text()).replace(BASE64, "")) {
-            case "key value" -> "entries with the fields key and value belong in a list";
-            case "key create_revision" -> "is a single entry of an export. " + EXPORTS;
+            case "key value", "value key", "Key Value" ->
+                "entries with the fields key and value belong in a list";
+            case "key create_revision",
+                "create_revision key",
+                "key mod_revision",
+                "key flags",
+                "Key Flags" ->
+                "is a single entry of an export. " + EXPORTS;
             case "Revision RaftTerm" -> "is the output of `etcdctl -w fields`. " + EXPORTS;
             case "action node" -> nested ? "is from etcd's v2 API. " + EXPORTS : "";
             default -> "";
@@ -104,18 +137,23 @@ final class KeyFileParser {
         throw text.mistake(key.line(), refusal);
       }
       before = key.text();
-      leading.forEach(entries);
-      leading.clear();
+      drain(leading);
       entries.accept(pair(key, value));
     }
-    leading.forEach(entries);
+    drain(leading);
+  }
+
+  private void drain(List<Map.Entry<Token, Token>> pairs) {
+    pairs.forEach(each -> entries.accept(pair(each.getKey(), each.getValue())));
+    pairs.clear();
   }
 
   private KeyFile.Entry pair(Token key, Token value) {
     return new KeyFile.Entry(
-        bytes(key, false),
-        bytes(value, false),
+        key(key, false),
+        value(value, false),
         key.line(),
+        false,
         value.kind() == Kind.MISSING ? NO_VALUE : "");
   }
 
@@ -150,36 +188,15 @@ final class KeyFileParser {
   private void list(boolean ofEtcd) throws IOException {
     long line = 0;
     boolean anyValue = false;
-    boolean looksEncoded = !ofEtcd;
+
     for (Token item = tokens.next(); item.kind() != Kind.CLOSE; item = tokens.next()) {
       line = item.line();
       Map<String, Token> fields = fields(item);
       anyValue |= fields.containsKey("value");
-      // Our own output has a lease in each entry, and etcd's omits a zero.
-      looksEncoded =
-          looksEncoded
-              && fields.containsKey("mod_revision")
-              && !textOf(fields, "lease").equals("0")
-              && isEncodedText(textOf(fields, "key"));
-      if (looksEncoded && !fields.containsKey("value")) {
-        throw text.mistake(line, PART_OF_ETCD);
-      }
       entries.accept(entry(line, fields, ofEtcd));
     }
     if (line > 0 && !anyValue) {
       throw text.mistake(line, "no entry has the field value: export them without --keys-only");
-    }
-    if (line > 0 && looksEncoded) {
-      throw text.mistake(line, PART_OF_ETCD);
-    }
-  }
-
-  private static boolean isEncodedText(String key) {
-    try {
-      return key.length() % 4 == 0
-          && new String(Base64.getDecoder().decode(key), UTF_8).matches("[^\\p{Cntrl}\\uFFFD]+");
-    } catch (IllegalArgumentException e) {
-      return false;
     }
   }
 
@@ -214,28 +231,58 @@ final class KeyFileParser {
   private KeyFile.Entry entry(long line, Map<String, Token> fields, boolean ofEtcd) {
     boolean foreign = ofEtcd || !Collections.disjoint(fields.keySet(), OF_CONSUL);
     // Consul always writes flags. Other files have a namespace too, but their values are text.
-    if (foreign && !ofEtcd && !fields.containsKey("flags")) {
+    if (encoding == Base64Fields.AUTO && foreign && !ofEtcd && !fields.containsKey("flags")) {
       throw text.mistake(
           line,
           "the entry has fields of Consul, but no flags: keep only key and value or value_base64");
     }
     Token key = fields.get("key");
     Token value = fields.get("value");
+    // Our own output has a lease in each entry, and etcd's omits a zero.
+    boolean likeEtcd = !textOf(fields, "lease").equals("0") && fields.containsKey("mod_revision");
+    hasFieldsOfEtcd |= likeEtcd && !ofEtcd;
+    boolean exported = foreign || encoding == Base64Fields.VALUES || encoding == Base64Fields.ALL;
     // etcd omits an empty value, and Consul's API writes null.
-    if (foreign && (value == null || value.kind() == Kind.NULL)) {
+    if (exported && (value == null || value.kind() == Kind.NULL)) {
       value = new Token(Kind.TEXT, "", line);
     }
     if (key == null || value == null) {
-      throw text.mistake(line, "the entry has no " + (key == null ? "key" : "value"));
+      throw text.mistake(
+          line,
+          "the entry has no "
+              + (key == null ? "key" : "value")
+              + (likeEtcd && !exported ? ". For a part of etcd's output, add --base64=all" : ""));
     }
-    Bytes name = bytes(key, ofEtcd);
+    Bytes name = key(key, ofEtcd);
     String remark = value.kind() == Kind.MISSING ? NO_VALUE : "";
-    for (String lost : List.of("flags", "session", "lease")) {
+    for (String lost : List.of("flags", "session")) {
       if (foreign && !textOf(fields, lost).matches("0?")) {
         remark = OutputTable.beginning(name) + " is imported without its " + lost + ".";
       }
     }
-    return new KeyFile.Entry(name, bytes(value, foreign), line, remark);
+    boolean leased = !textOf(fields, "lease").matches("0*|null");
+    return new KeyFile.Entry(name, value(value, foreign), line, leased, remark);
+  }
+
+  private Bytes key(Token field, boolean encodedByForm) {
+    return encoding == Base64Fields.AUTO
+        ? byForm(field, encodedByForm, keys)
+        : bytes(field, encoding == Base64Fields.ALL);
+  }
+
+  private Bytes value(Token field, boolean encodedByForm) {
+    return encoding == Base64Fields.AUTO
+        ? byForm(field, encodedByForm, values)
+        : bytes(field, encoding != Base64Fields.NONE);
+  }
+
+  private Bytes byForm(Token field, boolean encoded, EncodingEvidence evidence) {
+    if (field.kind() == Kind.TEXT && encoded) {
+      evidence.decoded(field);
+    } else if (field.kind() == Kind.TEXT) {
+      evidence.literal(field);
+    }
+    return bytes(field, encoded);
   }
 
   private static String textOf(Map<String, Token> fields, String name) {

@@ -32,7 +32,8 @@ final class KeyFileTest {
   private Map<Bytes, Bytes> read(byte[] content) throws IOException {
     Map<Bytes, Bytes> entries = new TreeMap<>();
     try (FileChannel file = FileChannel.open(Files.write(folder.resolve("f"), content))) {
-      new KeyFile(file, "f", KeyFile.guessFormat(file, "f"), Bytes.EMPTY, 300_000)
+      new KeyFile(
+              file, "f", KeyFile.guessFormat(file, "f"), Base64Fields.AUTO, Bytes.EMPTY, 300_000)
           .check(entry -> entries.put(entry.key(), entry.value()), bytes -> {});
     }
     return entries;

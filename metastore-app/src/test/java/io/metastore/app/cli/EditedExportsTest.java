@@ -1,0 +1,57 @@
+package io.metastore.app.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.app.Command;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class EditedExportsTest {
+  @TempDir private Path folder;
+
+  private Command dryRun(String json, String flag) throws Exception {
+    Path file = Files.writeString(folder.resolve("f"), json.replace('\'', '"'));
+    return Command.inThisJvm("import", file, "--dry-run", flag);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          [{'key':'L2E=','value':'MQ=='}]                       | 4 | keys look like etcd | all    | 1
+          {'L2E=':'MQ=='}                                       | 4 | keys look like etcd | all    | 1
+          [{'key':'/a','value':'MQ=='}]                         | 0 | looks like Base64   | values | 1
+          {'kvs':[{'key':'/a','value':'true'}]}                 | 0 | key looks like text | none   | true
+          [{'key':'/a','flags':0,'value':'8080'}]               | 0 | looks like text     | none   | 8080
+          """)
+  void aDoubtfulEncodingIsNamedAndTheFlagDecides(
+      String json, int exitCode, String doubt, String fields, String value) throws Exception {
+    Command guessed = dryRun(json, "--format=json");
+    assertEquals(exitCode, guessed.exitCode(), guessed::toString);
+    assertTrue(guessed.errors().contains(doubt), guessed::toString);
+    assertEquals(
+        new Command(0, "/a\t" + value + "\n", "Would write 1 key.\n"),
+        dryRun(json, "--base64=" + fields));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'kvs':[{'key':'L2E=','value':'MQ=='},{'key':'L2I=','lease':7}]}",
+        "[{'key':'/a','value':'1','lease':'0'},{'key':'/b','value':'','lease':'7f'}]"
+      })
+  void aLeasedKeyIsImportedOnlyOnRequest(String json) throws Exception {
+    assertEquals(
+        new Command(
+            0, "/a\t1\n", "Skipped 1 key with a lease; see --leased.\nWould write 1 key.\n"),
+        dryRun(json, "--format=json"));
+    assertTrue(dryRun(json, "--leased").output().contains("/b"));
+  }
+}

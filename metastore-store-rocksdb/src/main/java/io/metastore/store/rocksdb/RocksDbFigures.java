@@ -60,9 +60,10 @@ final class RocksDbFigures {
     RocksDB rocks = database.rocks();
     long memory = rocks.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
     long files = rocks.getAggregatedLongProperty("rocksdb.total-sst-files-size");
-    long live = rocks.getAggregatedLongProperty("rocksdb.estimate-live-data-size");
+    // Not estimate-live-data-size, which counts only one of several files whose ranges overlap.
+    long live = rocks.getAggregatedLongProperty("rocksdb.live-sst-files-size");
     long total = memory + files;
-    // The size of live data is an estimate for the files alone, and can exceed their real size.
+    // A flush may end between the readings.
     return new StorageSizes(total, Math.min(total, live + memory));
   }
 

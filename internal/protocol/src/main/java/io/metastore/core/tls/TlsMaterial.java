@@ -19,6 +19,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checked certificates, keys and authorities. Immutable.
@@ -49,6 +50,10 @@ record TlsMaterial(
   static TlsMaterial of(TlsOptions options, FileContents contents, Instant now)
       throws TlsException {
     Map<Path, Instant> expiries = new TreeMap<>();
+    if (!KeyAlgorithm.hasCurves()) {
+      LoggerFactory.getLogger(TlsMaterial.class)
+          .warn("TLS may fail, because {}", KeyAlgorithm.NO_CURVES);
+    }
     Flaws flaws = new Flaws();
     OwnKeys keys = OwnKeys.none();
     if (options.identity().isPresent()) {
@@ -108,6 +113,7 @@ record TlsMaterial(
         Certificates.readAuthorities(file, contents, flaws).stream()
             .filter(authority -> authority.getNotAfter().toInstant().isAfter(now))
             .toList();
+
     if (valid.isEmpty()) {
       flaws.serious(new TlsException(file, "every certificate in it has expired"));
     }

@@ -306,8 +306,8 @@
                 <argument>${project.basedir}/src/main/assembly/link-runtime.sh</argument>
                 <argument>${java.home}</argument>
                 <argument>${project.build.directory}/runtime</argument>
-                <!-- Modules that lib/ requires, and those for jcmd, JMX, debuggers and monitoring agents. -->
-                <argument>java.base,java.instrument,java.logging,java.management,java.naming,java.net.http,java.sql,java.xml,jdk.httpserver,jdk.jcmd,jdk.jdwp.agent,jdk.jfr,jdk.management,jdk.management.agent,jdk.management.jfr,jdk.naming.dns,jdk.net,jdk.unsupported,jdk.zipfs</argument>
+                <!-- Modules that lib/ requires, and those for jcmd, JMX, debuggers, monitoring agents and JDBC drivers. -->
+                <argument>java.base,java.instrument,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.sql,java.sql.rowset,java.xml,jdk.httpserver,jdk.jcmd,jdk.jdwp.agent,jdk.jfr,jdk.management,jdk.management.agent,jdk.management.jfr,jdk.naming.dns,jdk.net,jdk.unsupported,jdk.zipfs</argument>
               </arguments>
             </configuration>
           </execution>

@@ -152,6 +152,28 @@ public final class PluginJar {
         module + "/Provider.class");
   }
 
+  /** Creates the jar of a JDBC driver that prints a line where a real one registers itself. */
+  void driver(Path jar) throws Exception {
+    pack(
+        jar,
+        "driver",
+        work.toString(),
+        write(
+            "driver",
+            "module-info",
+            "module driver { requires java.sql; provides java.sql.Driver with driver.Jdbc; }"),
+        write(
+            "driver",
+            "Jdbc",
+            """
+            package driver;
+            public final class Jdbc {
+              static { System.out.println("driver registered"); }
+              public static java.sql.Driver provider() { throw new UnsupportedOperationException(); }
+            }
+            """));
+  }
+
   /** Creates the jar of an empty module. */
   public Path empty(Path jar, String module) throws Exception {
     Path descriptor = write(module, "module-info", "module " + module + " {}");

@@ -5,6 +5,7 @@ import io.metastore.raft.InstalledEngines;
 import java.io.IOException;
 import java.lang.module.Configuration;
 import java.lang.module.FindException;
+import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
 import java.lang.module.ResolutionException;
 import java.net.URISyntaxException;
@@ -91,6 +92,7 @@ final class Plugins {
   private static List<Found> load(Path folder) {
     try {
       ModuleLayer layer = layer(folder);
+      layer.modules().forEach(Plugins::registerDrivers);
       List<Found> engines = new ArrayList<>();
       for (ServiceLoader.Provider<StorageEngineProvider> provider :
           ServiceLoader.load(layer, StorageEngineProvider.class).stream().toList()) {
@@ -111,6 +113,24 @@ final class Plugins {
     } catch (RuntimeException e) {
       // The provider is foreign code, and any of its methods may throw any exception.
       return List.of(new Broken(folder, "its provider fails: " + InstalledEngines.reason(e)));
+    }
+  }
+
+  /**
+   * JDBC looks for drivers only once, in one class loader. A driver registers itself when it is
+   * initialised.
+   */
+  private static void registerDrivers(Module module) {
+    for (ModuleDescriptor.Provides service : module.getDescriptor().provides()) {
+      if (service.service().equals("java.sql.Driver")) {
+        for (String driver : service.providers()) {
+          try {
+            var unused = Class.forName(driver, true, module.getClassLoader());
+          } catch (ClassNotFoundException e) {
+            throw new FindException("lacks its JDBC driver " + driver, e);
+          }
+        }
+      }
     }
   }
 

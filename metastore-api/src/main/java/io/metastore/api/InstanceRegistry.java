@@ -85,11 +85,19 @@ public final class InstanceRegistry {
    * before its cluster has a quorum.
    */
   public Registration registerOrRetry(String id, String value) {
+    return registerOrRetry(id, value, lease -> {});
+  }
+
+  /**
+   * Like {@link #registerOrRetry(String, String)}, with the further keys of {@link
+   * #register(String, String, Consumer)}.
+   */
+  public Registration registerOrRetry(String id, String value, Consumer<Lease> furtherKeys) {
     try {
-      return register(id, value);
+      return register(id, value, furtherKeys);
     } catch (MetastoreException e) {
       // The registration logs the cause if its next attempt fails too.
-      return new Registration(store, put(id, value), ttl, lease -> {}, null);
+      return new Registration(store, put(id, value), ttl, furtherKeys, null);
     }
   }
 

@@ -6,6 +6,7 @@ import io.vertx.core.Context;
 import java.util.AbstractMap;
 import java.util.Collections;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,13 +17,16 @@ import org.jspecify.annotations.Nullable;
 final class ClusterSyncMap<K, V> extends AbstractMap<K, V> {
   private final StoredMap<K, V> map;
   private final LongSupplier createdMax;
+  private final BooleanSupplier skipsPuts;
 
   /**
    * Creates a map.
    *
    * @param createdMax revision after which new entries are left out of the views; 0 for none
+   * @param skipsPuts true while puts are left out, because their caller repeats them later
    */
-  ClusterSyncMap(StoredMap<K, V> map, LongSupplier createdMax) {
+  ClusterSyncMap(StoredMap<K, V> map, LongSupplier createdMax, BooleanSupplier skipsPuts) {
+    this.skipsPuts = skipsPuts;
     this.map = map;
     this.createdMax = createdMax;
   }
@@ -47,6 +51,9 @@ final class ClusterSyncMap<K, V> extends AbstractMap<K, V> {
 
   @Override
   public @Nullable V put(K key, V value) {
+    if (skipsPuts.getAsBoolean()) {
+      return null;
+    }
     return blocking()
         .put(encode(key), encode(value), StoredMap.FOREVER)
         .map(map::value)

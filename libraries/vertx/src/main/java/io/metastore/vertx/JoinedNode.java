@@ -8,6 +8,7 @@ import io.metastore.api.Metastore;
 import io.metastore.api.PrefixCache;
 import io.metastore.api.Txn;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
 import io.vertx.core.Completable;
 import io.vertx.core.Promise;
@@ -26,6 +27,8 @@ import java.util.function.Supplier;
 
 /** The parts of a node from its join until it leaves. Thread-safe. */
 final class JoinedNode implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(JoinedNode.class.getName());
+
   /** Synchronous map in which Vert.x keeps the verticles that fail over, by their nodes. */
   private static final String FAILOVER_MAP = "__vertx.haInfo";
 
@@ -56,7 +59,7 @@ final class JoinedNode implements AutoCloseable {
     this.vertx = vertx;
     leaderWait = new LeaderWait(whole);
     keys = new NodeKeys(store);
-    registration = store.registry(KeyLayout.NODES).withTtl(ttl).register(id, "", keys::moveTo);
+    registration = register(store.registry(KeyLayout.NODES).withTtl(ttl), id, keys);
     try {
       live = store.cache(Keys.prefix(KeyLayout.LIVE), ttl);
     } catch (RuntimeException e) {
@@ -70,6 +73,22 @@ final class JoinedNode implements AutoCloseable {
     live.addListener(view);
     calls = new StoreCalls(vertx);
     locks = new ClusterLocks(store, ttl, calls);
+  }
+
+  /** A full store does not stop the start, because this node may bring the remedy. */
+  private static InstanceRegistry.Registration register(
+      InstanceRegistry nodes, String id, NodeKeys keys) {
+    try {
+      return nodes.register(id, "", keys::moveTo);
+    } catch (MetastoreException e) {
+      if (e.code() != ErrorCode.NO_SPACE) {
+        throw e;
+      }
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "the store is full: until it has space, no message or reply of another node reaches this one");
+      return nodes.registerOrRetry(id, "", keys::moveTo);
+    }
   }
 
   boolean hasFailed() {
@@ -134,7 +153,9 @@ final class JoinedNode implements AutoCloseable {
     // see the entries of nodes that have joined after the event.
     return new ClusterSyncMap<>(
         new StoredMap<>(store, KeyLayout.SYNC_MAPS, name),
-        name.equals(FAILOVER_MAP) ? NodeView::eventRevision : () -> 0);
+        name.equals(FAILOVER_MAP) ? NodeView::eventRevision : () -> 0,
+        // Vert.x writes its own entry again when it sees this node join.
+        () -> name.equals(FAILOVER_MAP) && keys.isDeferring());
   }
 
   Counter counter(String name) {

@@ -51,8 +51,8 @@ final class NodeKeys implements AutoCloseable {
   // Held during each write, so that none uses a former lease or overtakes another.
   private final ReentrantLock writing = new ReentrantLock();
   private final Thread writer;
-  // Guarded by writing.
-  private long lease;
+  // Written under writing; 0 until the first lease.
+  private volatile long lease;
   // Written before the writer empties the queue. A caller reads it after it has added a change.
   private volatile boolean closed;
 
@@ -62,7 +62,12 @@ final class NodeKeys implements AutoCloseable {
     writer = Thread.ofPlatform().daemon().name("metastore-vertx-keys").unstarted(this::run);
   }
 
-  /** Starts to write changes. The keys must have a lease. */
+  /** Returns true until the first lease. Changes succeed meanwhile, and are written with it. */
+  boolean isDeferring() {
+    return lease == 0;
+  }
+
+  /** Starts to write changes. */
   void start() {
     writer.start();
   }
@@ -159,7 +164,9 @@ final class NodeKeys implements AutoCloseable {
   private void write(List<String> keys, Map<String, MetastoreException> refused) {
     writing.lock();
     try {
-      store.txn(Txn.when().then(keys.stream().map(this::operation).toArray(Operation[]::new)));
+      if (!isDeferring()) {
+        store.txn(Txn.when().then(keys.stream().map(this::operation).toArray(Operation[]::new)));
+      }
     } catch (MetastoreException e) {
       if (!TOO_LARGE.contains(e.code())) {
         throw e;

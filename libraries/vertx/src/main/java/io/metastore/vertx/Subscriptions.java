@@ -48,7 +48,7 @@ final class Subscriptions implements PrefixCache.Listener {
   private final Supplier<RegistrationListener> listener;
   // Held while Vert.x gets an update, so that an older list never replaces a newer one.
   private final ReentrantLock updating = new ReentrantLock();
-  // This node's local consumers by their addresses.
+  // This node's local consumers by their addresses, and those that began while the store was full.
   private final Map<String, Set<RegistrationInfo>> locals = new ConcurrentHashMap<>();
 
   Subscriptions(
@@ -90,6 +90,9 @@ final class Subscriptions implements PrefixCache.Listener {
       changeLocals(address, present -> present.add(consumer));
       done.succeed();
     } else {
+      if (own.isDeferring()) {
+        changeLocals(address, present -> present.add(consumer));
+      }
       own.put(key(address, consumer), "", done);
     }
   }
@@ -99,6 +102,9 @@ final class Subscriptions implements PrefixCache.Listener {
       changeLocals(address, present -> present.remove(consumer));
       done.succeed();
     } else {
+      if (locals.containsKey(address)) {
+        changeLocals(address, present -> present.remove(consumer));
+      }
       own.remove(key(address, consumer), done);
     }
   }
@@ -120,9 +126,9 @@ final class Subscriptions implements PrefixCache.Listener {
   }
 
   private List<RegistrationInfo> withLocals(String address, List<RegistrationInfo> stored) {
-    List<RegistrationInfo> all = new ArrayList<>(stored);
+    Set<RegistrationInfo> all = new LinkedHashSet<>(stored);
     all.addAll(locals.getOrDefault(address, Set.of()));
-    return all;
+    return new ArrayList<>(all);
   }
 
   private List<RegistrationInfo> stored(String address) throws InterruptedException {

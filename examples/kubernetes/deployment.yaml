@@ -5,6 +5,21 @@
 #   kubectl apply -f deployment.yaml
 #
 # If all pods are deleted at once, the next ones restore the data from the bucket. The writes of the last minute may be lost.
+#
+# To go back to a point in time:
+#   1. kubectl delete deployment shop --cascade=foreground
+#   2. Add these lines above "containers", with your time and MetaStore's image, and apply this file.
+#      runAsUser must be the user of your program's image.
+#        initContainers:
+#          - name: restore
+#            image: registry.example.com/metastore:VERSION
+#            args: [snapshot, restore, "s3://your-bucket/shop?region=eu-west-1", "--until=2026-12-22T17:29:59Z",
+#                   --data-dir=/data/metastore, --bump-revision=1000000000, --mark-compacted]
+#            envFrom: [{secretRef: {name: shop-bucket}}]
+#            securityContext: {runAsUser: 1000}
+#            volumeMounts: [{name: data, mountPath: /data}]
+#   3. When all pods are ready, remove those lines and apply this file again. Otherwise the next loss of all pods
+#      would go back to that time too.
 apiVersion: v1
 kind: Service
 metadata:
@@ -81,6 +96,9 @@ spec:
                 secretKeyRef:
                   name: shop-cluster
                   key: token
+            # Each write is on two disks. The price: two pods must run, so never scale down to one.
+            - name: METASTORE_AUTOCLUSTER_MINVOTERS
+              value: "3"
             # The votes are spread over the nodes.
             - name: METASTORE_AUTOCLUSTER_NODE
               valueFrom:

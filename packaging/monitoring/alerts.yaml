@@ -52,6 +52,15 @@ groups:
           summary: The member {{ $labels.Remote }} of {{ $labels.job }} does not answer the leader.
           runbook_url: docs/monitoring.md#member-down
 
+      - alert: MetastoreClusterShrunk
+        expr: max by (job, namespace) (metastore_server_voters_missing) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.job }} lacks {{ $value }} of its voters, so fewer disks have each write.'
+          runbook_url: docs/monitoring.md#cluster-shrunk
+
       - alert: MetastoreReplicaBehind
         expr: metastore_replica_lag_seconds and metastore_replica_behind == 1
         for: 5m

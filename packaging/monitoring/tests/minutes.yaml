@@ -73,6 +73,21 @@ tests:
               summary: The member c3 of a does not answer the leader.
               runbook_url: docs/monitoring.md#member-down
 
+  - name: a cluster that has shrunk, but not one that grows again
+    interval: 1m
+    input_series:
+      - {series: 'metastore_server_voters_missing{job="a", instance="n1"}', values: 0 2x8}
+      - {series: 'metastore_server_voters_missing{job="b", instance="n2"}', values: 0 2 2 0x6}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: MetastoreClusterShrunk, exp_alerts: []}
+      - eval_time: 7m
+        alertname: MetastoreClusterShrunk
+        exp_alerts:
+          - exp_labels: {severity: warning, job: a}
+            exp_annotations:
+              summary: a lacks 2 of its voters, so fewer disks have each write.
+              runbook_url: docs/monitoring.md#cluster-shrunk
+
   - name: a slow disk, but not a rare slow sync
     interval: 1m
     input_series:

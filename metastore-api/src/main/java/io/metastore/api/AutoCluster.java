@@ -27,6 +27,7 @@ public final class AutoCluster {
   // A method sets these only in a new copy.
   private int founders = 3;
   private int voters = 3;
+  private int minVoters = 1;
   private Duration replaceAfter = Duration.ofSeconds(15);
   private Duration startTimeout = Duration.ofMinutes(5);
   private @Nullable URI peerUrl;
@@ -88,6 +89,19 @@ public final class AutoCluster {
   }
 
   /**
+   * Returns these settings with a number of voters below which the cluster never shrinks. The
+   * default is 1: when most instances stop in an orderly way, the others go on alone, and a write
+   * may then be on one disk only. With 3, the cluster takes no writes instead, until two of its
+   * voters run with their disks. The start refuses more than {@link #voters}.
+   *
+   * @throws IllegalArgumentException unless the count is between 1 and 5
+   */
+  public AutoCluster withMinVoters(int count) {
+    require(count >= 1 && count <= 5, "minVoters must be between 1 and 5: " + count);
+    return edit(copy -> copy.minVoters = count);
+  }
+
+  /**
    * Returns these settings with another time after which a silent instance loses its place. The
    * default is 15 seconds. The start refuses less than three election timeouts.
    */
@@ -140,16 +154,17 @@ public final class AutoCluster {
 
   /**
    * Returns these settings with or without the rule that an instance with an empty directory never
-   * founds a cluster, but waits until it can join one. The default is false. Set it once the
-   * cluster exists, so that new instances cannot begin an empty store while the others are down.
+   * founds an empty cluster, but waits until it can join one, or can restore a lost one from its
+   * archive. The default is false. Set it once the cluster exists, so that new instances cannot
+   * begin an empty store while the others are down.
    */
   public AutoCluster withJoinOnly(boolean only) {
     return edit(copy -> copy.joinOnly = only);
   }
 
   /**
-   * Returns these settings with the zone in which this instance runs. The leader spreads the voters
-   * over the zones, and then over the nodes.
+   * Returns these settings with the zone in which this instance runs. The leader gives each free
+   * vote to the zone, and then to the node, with the fewest voters.
    *
    * @param name any text; blank for none
    */
@@ -170,6 +185,7 @@ public final class AutoCluster {
     AutoCluster copy = new AutoCluster(token, addresses);
     copy.founders = founders;
     copy.voters = voters;
+    copy.minVoters = minVoters;
     copy.replaceAfter = replaceAfter;
     copy.startTimeout = startTimeout;
     copy.peerUrl = peerUrl;
@@ -208,6 +224,11 @@ public final class AutoCluster {
     return voters;
   }
 
+  /** Returns the number of voters below which the cluster never shrinks. */
+  public int minVoters() {
+    return minVoters;
+  }
+
   /** Returns the time after which a silent instance loses its place. */
   public Duration replaceAfter() {
     return replaceAfter;
@@ -233,7 +254,7 @@ public final class AutoCluster {
     return Optional.ofNullable(recoveryCode);
   }
 
-  /** Returns true if an instance with an empty directory never founds a cluster. */
+  /** Returns true if an instance with an empty directory never founds an empty cluster. */
   public boolean joinOnly() {
     return joinOnly;
   }

@@ -74,7 +74,8 @@ public final class EmbeddedSetup {
   /**
    * Makes the store an instance of a cluster that looks after its own members. {@link #open} then
    * returns when the instance has caught up, and another one may stop. Closing the store first
-   * hands over its leadership and its vote. Excludes {@link #asMember} and {@link #withBootstrap}.
+   * hands over its leadership, and its vote if there is a successor. Excludes {@link #asMember} and
+   * {@link #withBootstrap}.
    */
   public EmbeddedSetup inCluster(AutoCluster settings) {
     return edit(copy -> copy.cluster = requireNonNull(settings, "settings"));

@@ -9,6 +9,7 @@ import io.metastore.raft.apply.StoreDamage;
 import io.metastore.raft.disk.MemberDisks;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ public final class OwnReport {
   // Set by the front end, which opens after the node.
   private volatile Supplier<MemberReport> details = MemberReport::getDefaultInstance;
   private volatile @Nullable Supplier<TrafficReport> traffic; // set like details
+  private volatile IntSupplier votersMissing = () -> 0; // set before the node starts
 
   OwnReport(Supplier<MemberReport> node, Executor reading) {
     this.node = node;
@@ -63,6 +65,15 @@ public final class OwnReport {
     traffic = source;
   }
 
+  void addVotersMissing(IntSupplier source) {
+    votersMissing = source;
+  }
+
+  /** Returns the number of voters that a cluster with automatic membership lacks. */
+  public int votersMissing() {
+    return votersMissing.getAsInt();
+  }
+
   /** Makes the report that a question for the status asks for. Needs no leader. */
   public CompletableFuture<MemberReport> answer(PeerRequest question) {
     Supplier<TrafficReport> source = traffic;
@@ -75,6 +86,11 @@ public final class OwnReport {
   /** Makes the report. Needs no leader. */
   public CompletableFuture<MemberReport> make() {
     return CompletableFuture.supplyAsync(
-        () -> details.get().toBuilder().mergeFrom(node.get()).build(), reading);
+        () ->
+            details.get().toBuilder()
+                .mergeFrom(node.get())
+                .setVotersMissing(votersMissing())
+                .build(),
+        reading);
   }
 }

@@ -134,6 +134,9 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
         automatic == null
             ? null
             : new Autopilot(automatic, replication.piloted(), start.stranger());
+    if (autopilot != null) {
+      report.addVotersMissing(autopilot::votersMissing);
+    }
     programGate = new ProgramGate(this);
     var unused = timerFailure.thenAccept(lifecycle::fail);
   }

@@ -11,6 +11,7 @@ import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.Watch;
 import io.metastore.api.WatchOptions;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.ratis.file.SealedFile;
@@ -75,6 +76,8 @@ final class AutoClusterIT {
     all.stop(all.names().subList(0, 2));
     all.awaitMembers(1, 0);
     List<String> last = all.names();
+    Await.until(
+        "a report", () -> all.node(last.getFirst()).report().make().join().getVotersMissing() == 2);
     all.start("g");
     assertEquals(last, all.voters(), "a second voter must first prove itself");
     all.awaitMembers(2, 0);
@@ -82,6 +85,39 @@ final class AutoClusterIT {
     all.start("h", "i");
     all.awaitMembers(3, 0);
     assertAllHave("first");
+    Await.until("no report", () -> all.node("g").report().votersMissing() == 0);
+  }
+
+  @Test
+  void aVoterThatStopsWithoutASuccessorReturnsToFormAMajority() throws Exception {
+    all.start("a", "b", "c");
+    all.awaitMembers(3, 0);
+    long id = all.node("a").consensus().memberId();
+    all.stop(List.of("a"));
+    all.store("b").put("kept", "v");
+    all.crash(List.of("b"));
+
+    all.start("a");
+
+    assertEquals(id, all.node("a").consensus().memberId());
+    assertAllHave("kept");
+  }
+
+  @Test
+  void withMinVotersTheLastInstanceAcknowledgesNothingAndMayLoseItsDisk() throws Exception {
+    assertRefused("min-voters", all.settings.withMinVoters(5));
+    all.settings = all.settings.withMinVoters(3);
+    all.start("a", "b", "c");
+    all.awaitMembers(3, 0);
+    all.store("c").put("kept", "v");
+    all.stop(List.of("a", "b"));
+
+    Metastore last = all.store("c").withTimeout(Duration.ofSeconds(2));
+    assertThrows(MetastoreException.class, () -> last.put("alone", "v"));
+
+    all.crash(List.of("c"));
+    all.start("a", "b");
+    assertAllHave("kept");
   }
 
   @Test
@@ -114,12 +150,14 @@ final class AutoClusterIT {
   }
 
   @Test
-  void aVoteMovesToAnotherZone() throws Exception {
+  void aVoteMovesToAnotherZoneWhenAVoterStops() throws Exception {
     all.settings = all.settings.withZone("east");
     all.start("a", "b", "c");
     all.store("a").put("kept", "v");
 
+    all.start("e");
     all.open("d", all.settings.withZone("west"));
+    all.stop(List.of("a"));
 
     Await.until("a vote in the west", () -> !all.node("d").consensus().learner());
     all.awaitMembers(3, 1);

@@ -51,6 +51,7 @@ final class ClusterSettings {
               "addresses",
               "founders",
               "voters",
+              "min-voters",
               "replace-after-seconds",
               "peer-url",
               "listen-address",
@@ -282,6 +283,7 @@ final class ClusterSettings {
         parsed(AUTO + "addresses", text -> AutoCluster.of(token, List.of(text.split(",", -1))));
     made = with(made, AUTO + "founders", (old, text) -> old.withFounders(Integer.parseInt(text)));
     made = with(made, AUTO + "voters", (old, text) -> old.withVoters(Integer.parseInt(text)));
+    made = with(made, AUTO + "min-voters", (old, n) -> old.withMinVoters(Integer.parseInt(n)));
     made = with(made, AUTO + "recovery-code", AutoCluster::withRecoveryCode);
     made = with(made, AUTO + "peer-url", (old, text) -> old.withPeerUrl(URI.create(text)));
     made = with(made, AUTO + "listen-address", (old, text) -> old.withPeerListen(address(text)));

@@ -37,8 +37,11 @@ final class ClusterSettingsTest {
   @Test
   void instanceNamesItsPlaceAndOnlyJoins() throws IOException {
     String on = "A.token=t;A.addresses=a:1;";
-    AutoCluster cluster = read(on + "A.join-only=TRUE ;A.zone=z;A.node=n").automatic();
+    AutoCluster cluster =
+        read(on + "A.join-only=TRUE ;A.min-voters=3;A.zone=z;A.node=n").automatic();
     assertTrue(cluster.joinOnly());
+    assertEquals(3, cluster.minVoters());
+    assertThrows(IllegalArgumentException.class, read(on + "A.min-voters=0")::automatic);
     assertEquals(Optional.of("z"), cluster.zone());
     assertEquals(Optional.of("n"), cluster.node());
     assertEquals(Optional.empty(), read(on + "A.zone=").automatic().zone());

@@ -41,6 +41,14 @@ final class AutoClusterSettings {
           "3",
           Parsers.number(3, 5),
           "Number of instances that vote.");
+  static final Setting<Integer> MIN_VOTERS =
+      new Setting<>(
+          "auto-cluster-min-voters",
+          CLUSTER,
+          "count",
+          "1",
+          Parsers.number(1, 5),
+          "Number of voters below which the cluster never shrinks. With 3, it needs two running voters.");
   private static final Setting<Duration> REPLACE_AFTER =
       new Setting<>(
           "auto-cluster-replace-after",
@@ -65,7 +73,7 @@ final class AutoClusterSettings {
           Setting.BOOLEAN,
           "false",
           Parsers.bool(),
-          "Never found a cluster: with an empty data directory, wait for a cluster to join.");
+          "Never found an empty cluster: wait for a cluster to join, or for --archive-restore.");
   private static final Setting<String> ZONE =
       new Setting<>(
           "auto-cluster-zone",
@@ -84,7 +92,16 @@ final class AutoClusterSettings {
           "Machine on which this instance runs. The voters are spread over the zones, and then over the machines.");
 
   static final List<Setting<?>> ALL =
-      List.of(ADDRESSES, FOUNDERS, VOTERS, REPLACE_AFTER, RECOVERY_CODE, JOIN_ONLY, ZONE, NODE);
+      List.of(
+          ADDRESSES,
+          FOUNDERS,
+          VOTERS,
+          MIN_VOTERS,
+          REPLACE_AFTER,
+          RECOVERY_CODE,
+          JOIN_ONLY,
+          ZONE,
+          NODE);
 
   private AutoClusterSettings() {}
 
@@ -115,6 +132,7 @@ final class AutoClusterSettings {
     AutoCluster cluster =
         checked(found, ADDRESSES, text -> AutoCluster.of(token, List.of(text.split(",", -1))))
             .withFounders(found.get(FOUNDERS))
+            .withMinVoters(found.get(MIN_VOTERS))
             .withJoinOnly(found.get(JOIN_ONLY))
             .withZone(found.get(ZONE))
             .withNode(found.get(NODE))

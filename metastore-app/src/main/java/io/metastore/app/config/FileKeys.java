@@ -37,7 +37,10 @@ final class FileKeys {
   private static final Set<Group> PROTECTING_GROUPS =
       Set.of(Group.TLS, Group.AUTH, Group.AUDIT, Group.BACKUPS);
 
-  /** Without one of these a member has other data, founds a cluster of its own, or is more open. */
+  /**
+   * Without one of these a member has other data or fewer copies, founds a cluster of its own, or
+   * is more open.
+   */
   private static final List<Setting<?>> PROTECTING =
       List.of(
           Settings.NAME,
@@ -45,6 +48,7 @@ final class FileKeys {
           Settings.INITIAL_CLUSTER,
           Settings.INITIAL_CLUSTER_STATE,
           AutoClusterSettings.JOIN_ONLY,
+          AutoClusterSettings.MIN_VOTERS,
           DiscoverySettings.DISCOVERY_SRV,
           HttpSettings.HOST_WHITELIST,
           HttpSettings.CORS);

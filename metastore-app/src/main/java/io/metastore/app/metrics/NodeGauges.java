@@ -160,6 +160,10 @@ public final class NodeGauges {
         "metastore_server_stalled",
         "1 while this member knows a leader, but cannot reach it or is far behind it.",
         () -> node.isStalled() ? 1 : 0);
+    gauge(
+        "metastore_server_voters_missing",
+        "Number of voters that a cluster with automatic membership lacks.",
+        () -> node.report().votersMissing());
     gauge("metastore_raft_term", "Current Raft term.", () -> node.consensus().term());
   }
 

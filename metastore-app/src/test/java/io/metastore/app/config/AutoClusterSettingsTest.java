@@ -111,9 +111,11 @@ final class AutoClusterSettingsTest {
     AutoCluster cluster =
         serve(
                 on
-                    + "auto-cluster-join-only: true;--auto-cluster-zone=z;METASTORE_AUTO_CLUSTER_NODE=n")
+                    + "auto-cluster-join-only: true;--auto-cluster-zone=z;--auto-cluster-min-voters=3;METASTORE_AUTO_CLUSTER_NODE=n")
             .orElseThrow();
     assertTrue(cluster.joinOnly());
+    assertEquals(3, cluster.minVoters());
+    assertThrows(ConfigException.class, () -> serve(on + "auto_cluster_min_voters: 3"));
     assertEquals(Optional.of("z"), cluster.zone());
     assertEquals(Optional.of("n"), cluster.node());
     assertEquals(Optional.empty(), serve(on + "--auto-cluster-zone=").orElseThrow().zone());

@@ -58,11 +58,11 @@ final class ArchiveRecovery {
   }
 
   /** Restores the archive unless it is empty. Returns why the instance must wait; empty if not. */
-  Optional<String> attempt() throws InterruptedException {
+  Optional<String> attempt(boolean mayBeEmpty) throws InterruptedException {
     long began = System.nanoTime();
     if (began - retryNanos >= 0) {
       try {
-        restore();
+        restore(mayBeEmpty);
         return Optional.empty();
       } catch (IOException | StartException e) {
         if (Thread.interrupted()) {
@@ -79,9 +79,13 @@ final class ArchiveRecovery {
     return Optional.of(obstacle);
   }
 
-  private void restore() throws IOException, StartException {
+  private void restore(boolean mayBeEmpty) throws IOException, StartException {
     Optional<ArchiveEnd> found = ArchiveEnd.of(archive);
     if (found.isEmpty()) {
+      if (!mayBeEmpty) {
+        throw new IOException(
+            "it has no data. For an empty cluster, restart all instances with empty directories, and without join-only");
+      }
       LogLine.warn(LOG)
           .addKeyValue("name", options.member().name())
           .addKeyValue("archive", archive)

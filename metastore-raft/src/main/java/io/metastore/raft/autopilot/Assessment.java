@@ -21,6 +21,17 @@ final class Assessment {
   /** A new member gets this many times longer for its first answer, as it must open its store. */
   private static final int ARRIVAL_FACTOR = 4;
 
+  /** A member makes up for an outage by being healthy for this many times as long. */
+  private static final int AMENDS_FACTOR = 4;
+
+  /**
+   * Election timeouts after which a voter that sends no reports counts as one with a fixed list.
+   */
+  private static final int REPORT_TIMEOUTS = 3;
+
+  /** A stopping voter must learn the fate of the others before its own time is up. */
+  private static final Duration PATIENCE_AT_STOP = AutoCluster.HANDOVER_MAX.minusSeconds(5);
+
   /** What the leader hears of a member. */
   enum Contact {
     ANSWERS,
@@ -48,6 +59,9 @@ final class Assessment {
     Duration healthy = Duration.ZERO;
     Duration useless = Duration.ZERO;
     Duration ended = Duration.ZERO;
+    // Sum of its recent outages.
+    Duration missed = Duration.ZERO;
+    boolean excused;
   }
 
   private final AutoCluster settings;
@@ -55,6 +69,7 @@ final class Assessment {
   private final Map<Long, Periods> byMember = new HashMap<>();
   private Duration led = Duration.ZERO;
   private boolean forming = true;
+  private boolean stopWaits;
 
   Assessment(AutoCluster settings, Duration silenceMin) {
     this.settings = settings;
@@ -68,6 +83,7 @@ final class Assessment {
    */
   void reset(boolean follows) {
     byMember.clear();
+    stopWaits = false;
     led = Duration.ZERO;
     forming &= !follows;
   }
@@ -82,6 +98,7 @@ final class Assessment {
     led = led.plus(passed);
     byMember.keySet().retainAll(all.stream().map(Sighting::id).toList());
     List<Seat> seats = all.stream().map(member -> seat(member, leader, passed)).toList();
+    stopWaits = seats.stream().anyMatch(seat -> seat.voter() && seat.leaving());
     forming &=
         seats.stream().filter(Seat::voter).count() < MemberPolicy.founders(settings)
             && seats.stream().noneMatch(Seat::leaving)
@@ -93,12 +110,28 @@ final class Assessment {
     return Optional.of(new MemberPolicy(seats, leader, settings, pending, forming));
   }
 
+  /** Records that a voter may stop. Nothing relies on it any more, although it may still answer. */
+  void excuse(long member) {
+    Objects.requireNonNull(byMember.get(member)).excused = true;
+  }
+
+  /** Returns the voters that may stop. */
+  List<Long> excused() {
+    return byMember.entrySet().stream()
+        .filter(member -> member.getValue().excused)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
   private Seat seat(Sighting member, long leader, Duration passed) {
     // A member with a fixed list of members sends no reports. It keeps its vote, but gets none.
+    // Neither does a voter report that the last leader has excused.
+    boolean listed = member.voter() && led.compareTo(silenceMin.multipliedBy(REPORT_TIMEOUTS)) >= 0;
     InstanceState report =
         Objects.requireNonNullElse(
-            member.report(), InstanceState.newBuilder().setFit(member.voter()).build());
+            member.report(), InstanceState.newBuilder().setFit(listed).build());
     Periods periods = byMember.computeIfAbsent(member.id(), first -> new Periods());
+    periods.excused &= report.getLeaving();
     Fitness fitness =
         member.id() == leader ? Fitness.HEALTHY : judge(member, report, periods, passed);
     periods.failed |= fitness == Fitness.SILENT || fitness == Fitness.GONE;
@@ -109,7 +142,7 @@ final class Assessment {
         member.id(),
         member.voter(),
         fitness,
-        report.getLeaving(),
+        report.getLeaving() && !periods.excused,
         Collections.max(List.of(periods.healthy, claimed)),
         report.getZone(),
         report.getNode());
@@ -122,9 +155,15 @@ final class Assessment {
     boolean opening = periods.arriving || (Survey.hasData(report) && !report.hasLast());
     periods.ended =
         member.contact() == Contact.ENDED && !opening ? periods.ended.plus(passed) : Duration.ZERO;
+    if (periods.excused) {
+      return Fitness.GONE;
+    }
     boolean healthy = answers && report.getFit() && !member.pending();
     if (healthy || (answers && !member.voter())) {
       periods.useless = Duration.ZERO;
+      periods.missed =
+          Collections.max(
+              List.of(Duration.ZERO, periods.missed.minus(passed.dividedBy(AMENDS_FACTOR))));
       return healthy ? Fitness.HEALTHY : Fitness.BEHIND;
     }
     periods.useless = periods.useless.plus(passed);
@@ -133,9 +172,20 @@ final class Assessment {
         || periods.ended.compareTo(settings.replaceAfter().dividedBy(5)) > 0) {
       return Fitness.GONE;
     }
+    boolean overdue = stopWaits && !answers && periods.useless.compareTo(PATIENCE_AT_STOP) > 0;
+    if (member.voter() && (overdue || missesTooMuch(periods, passed))) {
+      return Fitness.GONE;
+    }
     // A new leader has not heard anybody yet.
     return answers || periods.arriving || periods.useless.compareTo(silenceMin) < 0
         ? Fitness.BEHIND
         : Fitness.SILENT;
+  }
+
+  /** Adds to the outages of a voter, none of which may be long enough to count by itself. */
+  private boolean missesTooMuch(Periods periods, Duration passed) {
+    Duration max = settings.replaceAfter().multipliedBy(2);
+    periods.missed = Collections.min(List.of(max, periods.missed.plus(passed)));
+    return periods.missed.equals(max) && periods.useless.compareTo(silenceMin) >= 0;
   }
 }

@@ -49,6 +49,7 @@ public final class Autopilot {
   private final Steering steering;
   private final Departures departures;
   private final Lookout lookout;
+  private final VoterShortage shortage;
   private final Path directory;
   private final long cluster;
   private final String restored;
@@ -58,6 +59,8 @@ public final class Autopilot {
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final long startNanos = System.nanoTime();
   private volatile boolean leaving;
+  // Ended by the task that tidies. Until then this instance is not fit, and so gets no vote.
+  private volatile boolean newcomer;
   // Written by the task that ticks.
   private volatile long unfitNanos = startNanos;
   // These two belong to the task that reports.
@@ -82,6 +85,8 @@ public final class Autopilot {
             : new Copies(own.options()).bestAside(cluster);
     lastAside = aside.map(Copies.Copy::last).orElse(LastEntry.getDefaultInstance());
     ClusterNote.INSTANCE.write(directory, cluster, "");
+    newcomer = Copies.isOfNewcomer(directory);
+    shortage = new VoterShortage(settings, own.name());
     departures = new Departures(settings, own, stranger);
     steering = new Steering(settings, own, departures);
     lookout = new Lookout(settings, own, stranger, () -> state().build());
@@ -115,6 +120,14 @@ public final class Autopilot {
     if (!own.fit().getAsBoolean()) {
       unfitNanos = System.nanoTime();
     }
+    if (isInstance() && ready.isDone() && !leaving) {
+      shortage.count(own.log().voters().size());
+    }
+  }
+
+  /** Returns the number of voters that the cluster lacks. A stopped voter is not missing. */
+  public int votersMissing() {
+    return shortage.missing();
   }
 
   private void lookOut(Consumer<Throwable> restart) throws InterruptedException, IOException {
@@ -129,6 +142,11 @@ public final class Autopilot {
   }
 
   private void tidyWhenReady() throws InterruptedException, IOException {
+    while (newcomer && !own.fit().getAsBoolean()) {
+      TaskScope.pause(LOOK_INTERVAL.toNanos());
+    }
+    ClusterNote.NEWCOMER.delete(directory);
+    newcomer = false;
     while (ready.state() != Future.State.SUCCESS
         || !(isInstance() || WayBack.isComplete(own, lookout.ask(state().build())))) {
       TaskScope.pause(REPORT_INTERVAL.toNanos());
@@ -152,7 +170,8 @@ public final class Autopilot {
         .setCluster(status.clusterId())
         .setMember(status.memberId())
         .setHasLeader(own.hasLeader())
-        .setFit(own.fit().getAsBoolean())
+        .setFit(!newcomer && own.fit().getAsBoolean())
+        .setNewcomer(newcomer)
         .setLeaving(leaving)
         .setFitMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - unfitNanos))
         .setZone(settings.zone().orElse(""))
@@ -242,7 +261,8 @@ public final class Autopilot {
   }
 
   /**
-   * Ends the membership of an instance that stops. Blocks for a limited time.
+   * Waits until the leader has removed this instance, or lets it stop as a voter. Blocks for a
+   * limited time.
    *
    * @param failed returns true if the member cannot work any more
    */

@@ -2,7 +2,9 @@ package io.metastore.raft.autopilot;
 
 import io.metastore.core.message.LastEntry;
 import io.metastore.protocol.logging.LogLine;
+import io.metastore.raft.directory.ClusterNote;
 import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.directory.SetAside;
 import io.metastore.raft.lifecycle.Startup;
 import io.metastore.raft.options.NodeOptions;
@@ -40,12 +42,44 @@ record Copies(NodeOptions options) {
         Files.delete(directory().resolve(Startup.JOINED));
       }
     } else {
-      SetAside.move(directory(), former.memberId());
-      LogLine.warn(LOG)
-          .addKeyValue("name", next.name())
-          .addKeyValue("former-data", SetAside.folder(directory(), former.memberId()))
-          .log("this instance has set its data aside, and copies those of the cluster");
+      setAside(former);
     }
+  }
+
+  /** Empties the directory, and keeps its data. */
+  void setAside(DataDirectory.Identity former) throws IOException, StartException {
+    boolean partial = isOfNewcomer(directory());
+    Path folder = SetAside.folder(directory(), former.memberId());
+    SetAside.move(directory(), former.memberId());
+    if (partial) {
+      markNewcomer(folder, former);
+    }
+    LogLine.warn(LOG)
+        .addKeyValue("name", options.member().name())
+        .addKeyValue("former-data", folder)
+        .log("this instance has set its data aside, and copies those of the cluster");
+  }
+
+  static void markNewcomer(Path directory, DataDirectory.Identity member) throws IOException {
+    ClusterNote.NEWCOMER.write(directory, member.clusterId(), MemberIds.hex(member.memberId()));
+  }
+
+  /** Returns true if a directory's member began empty, and has never caught up. */
+  static boolean isOfNewcomer(Path directory) throws StartException {
+    Optional<String> marked = ClusterNote.NEWCOMER.read(directory);
+    return marked.isPresent()
+        && marked.equals(DataDirectory.owner(directory).map(own -> MemberIds.hex(own.memberId())))
+        && !hasCaughtUp(directory);
+  }
+
+  /** Returns false if there is no copy, or only the beginnings of newcomers. */
+  boolean mayHaveWholeCopy() throws IOException, StartException {
+    for (Path folder : SetAside.folders(directory())) {
+      if (!isOfNewcomer(folder)) {
+        return true;
+      }
+    }
+    return DataDirectory.holdsMember(directory()) && !isOfNewcomer(directory());
   }
 
   /** Deletes the older copies of a cluster's data. The member must have caught up. */

@@ -27,6 +27,7 @@ import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerListener;
 import io.metastore.raft.transport.RequestKind;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -91,9 +92,16 @@ public final class Entrance {
       DataDirectory.Identity stored = MemberIdentity.stored(options).orElse(null);
       StartingDirectory.requireUsable(options, stored == null ? founder() : stored);
       InstanceState self = describe(stored);
+      if (!self.getNewcomer()) {
+        ClusterNote.NEWCOMER.delete(path);
+      }
       Founding founding = new Founding(self, settings);
       if (stored != null && Survey.hasData(self)) {
         StartPolicy policy = founding.conclude(survey(founding), Duration.ZERO);
+        if (policy.isStranded()) {
+          new Copies(options).setAside(stored);
+          return identity();
+        }
         boolean resumes = decide(policy).action() == Action.RESUME;
         recovery.runIfOrdered(resumes && !policy.found().any(InstanceState::getHasLeader));
         if (resumes) {
@@ -110,6 +118,9 @@ public final class Entrance {
         if (StartPolicy.isRestored(self)) {
           ClusterNote.RESTORED.write(path, place.clusterId(), self.getRestored());
         }
+      }
+      if (self.getNewcomer() && place.founders().isEmpty()) {
+        Copies.markNewcomer(Files.createDirectories(path), place);
       }
       return place;
     } catch (IOException e) {
@@ -133,6 +144,7 @@ public final class Entrance {
             .setName(options.member().name())
             .setAddress(address())
             .setJoinOnly(settings.joinOnly())
+            .setNewcomer(archive != null && !new Copies(options).mayHaveWholeCopy())
             .setRestored(unusedRestore(path).orElse(""))
             .setKnowsCluster(stored != null || !SetAside.folders(path).isEmpty());
     // A member brings its recovery code only when it runs, and can show the end of its log.
@@ -189,8 +201,10 @@ public final class Entrance {
         }
         if (next.action() != Action.CLAIM) {
           mayClaim = !restores;
-        } else if (!mayClaim && archive != null) {
-          Optional<String> refusal = archive.attempt();
+        }
+        boolean begins = next.action() == Action.CLAIM || next.action() == Action.RESTORE;
+        if (begins && !mayClaim && archive != null) {
+          Optional<String> refusal = archive.attempt(next.action() == Action.CLAIM);
           if (DataDirectory.holdsMember(path)) {
             return own;
           }

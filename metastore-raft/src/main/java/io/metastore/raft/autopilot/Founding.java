@@ -50,7 +50,9 @@ final class Founding {
           other.getName(),
           other,
           (old, now) ->
-              Survey.hasData(now) || (!Survey.hasData(old) && LATER.compare(now, old) > 0)
+              Survey.hasData(now)
+                      || ((!Survey.hasData(old) || old.getNewcomer())
+                          && LATER.compare(now, old) > 0)
                   ? now
                   : old);
       return state();

@@ -59,6 +59,10 @@ public final class InstanceAddress {
           "replace-after: must be at least three election timeouts, %d ms"
               .formatted(least.toMillis()));
     }
+    if (settings.minVoters() > settings.voters()) {
+      throw new StartException(
+          "min-voters: must not be more than the %d voters".formatted(settings.voters()));
+    }
     MemberOptions given = base.member();
     // Restores with the same settings give all directories the same name.
     Optional<DataDirectory.Identity> stored =

@@ -13,8 +13,9 @@ import java.util.stream.Stream;
  * Pure function from the state of the members to their next change. Immutable.
  *
  * <p>A successor gets its vote before the voter that it replaces is removed. So silence alone never
- * lowers the number of failures that the voters survive. A healthy member that stays is removed
- * only to spread the votes, because the log has no command that takes a vote back.
+ * lowers the number of failures that the voters survive. A voter that stops without a successor
+ * keeps its vote, unless the others would then lack a majority. A healthy member that stays is
+ * never removed.
  *
  * @param seats all members except replicas
  * @param leader id of the leader, which is a healthy voter
@@ -35,7 +36,7 @@ record MemberPolicy(
     /** It answers, but has not caught up. */
     BEHIND,
     SILENT,
-    /** It has been of no use for so long that it may be replaced. */
+    /** It may be replaced: it has stopped, or has been of no use for too long. */
     GONE
   }
 
@@ -79,7 +80,9 @@ record MemberPolicy(
   enum Measure {
     PROMOTE,
     REMOVE,
-    MAKE_LEADER
+    MAKE_LEADER,
+    /** It may stop, and stays a voter. From then on it counts as gone. */
+    EXCUSE
   }
 
   /** Change of the members. */
@@ -105,8 +108,35 @@ record MemberPolicy(
     return first(Measure.REMOVE, seat -> !seat.voter() && seat.isOutgoing())
         .or(() -> release(this::isReplaced))
         .or(this::promote)
-        .or(() -> voters(Seat::isReliable) > 0 ? release(Seat::leaving) : Optional.empty())
-        .or(this::spread);
+        .or(this::stopWithoutSuccessor);
+  }
+
+  private Optional<Move> stopWithoutSuccessor() {
+    if (voters(Seat::isReliable) == 0) {
+      return Optional.empty();
+    }
+    if (isMajority(Seat::isReliable)) {
+      return excuse();
+    }
+    if (isMajority(seat -> !seat.isOutgoing())) {
+      // It is still open whether the stop ends the majority.
+      return Optional.empty();
+    }
+    if (mayShrink()) {
+      return release(Seat::leaving);
+    }
+    boolean successorComes = seats.stream().anyMatch(seat -> !seat.voter()) || !pending.isEmpty();
+    return successorComes ? Optional.empty() : excuse();
+  }
+
+  /** Returns true if the voters that stay can be the majority of a cluster that is large enough. */
+  private boolean mayShrink() {
+    return 2 * voters(seat -> !seat.isOutgoing() && !pending.contains(seat.id()))
+        > settings.minVoters();
+  }
+
+  private Optional<Move> excuse() {
+    return first(Measure.EXCUSE, Seat::leaving).flatMap(this::afterLeadership);
   }
 
   /** Returns true if nobody could take over. All then stay members, so that each disk counts. */
@@ -118,7 +148,7 @@ record MemberPolicy(
   boolean isSettled() {
     return next().isEmpty()
         && voters(seat -> !seat.isReliable() && seat.fitness() != Fitness.GONE) == 0
-        && !(forming && seats.stream().anyMatch(seat -> seat.fitness() == Fitness.BEHIND));
+        && !awaitsFounders();
   }
 
   /** Returns true if a member votes or could take over a vote, so that another one may stop. */
@@ -137,14 +167,27 @@ record MemberPolicy(
   private boolean isReplaced(Seat voter) {
     long count = voters(seat -> pending.contains(voter.id()) || !pending.contains(seat.id()));
     // Four voters survive no more failures than three, so a lost fourth one only does harm.
-    return voter.isOutgoing() && (count > settings.voters() || count == 4);
+    return voter.isOutgoing()
+        && (count > settings.voters() || (count == 4 && settings.minVoters() < 4));
   }
 
   private Optional<Move> promote() {
     long staying = voters(seat -> !seat.isOutgoing());
-    return staying < settings.voters() && voters(seat -> true) <= settings.voters()
-        ? best(candidates(staying))
-        : Optional.empty();
+    if (staying >= settings.voters() || voters(seat -> true) > settings.voters()) {
+      return Optional.empty();
+    }
+    // A vote stays where it is given, so the first ones wait for instances that may be better
+    // placed.
+    return candidates(staying)
+        .filter(seat -> crowding(seat) == 0 || !awaitsFounders())
+        .min(
+            Comparator.comparingInt(this::crowding)
+                .thenComparing(Seat::steady, Comparator.reverseOrder()))
+        .map(seat -> new Move(Measure.PROMOTE, seat.id()));
+  }
+
+  private boolean awaitsFounders() {
+    return forming && seats.stream().anyMatch(seat -> seat.fitness() == Fitness.BEHIND);
   }
 
   /**
@@ -161,6 +204,9 @@ record MemberPolicy(
       long proven = voters(this::isProven);
       boolean outnumbered = voters(Seat::isOutgoing) == 0 && 2 * proven == staying + 1;
       return steadyFor(outnumbered ? settings.replaceAfter() : probation());
+    }
+    if (voters(Seat::isOutgoing) > 0 && !mayShrink()) {
+      return steadyFor(probation());
     }
     Duration ofPair = voters(Seat::isOutgoing) > 0 ? probation() : settings.replaceAfter();
     return steadyFor(steadyFor(ofPair).count() >= 2 ? ofPair : longProbation());
@@ -183,30 +229,24 @@ record MemberPolicy(
         .filter(seat -> !seat.voter() && seat.isReliable() && seat.steady().compareTo(period) >= 0);
   }
 
-  private Optional<Move> best(Stream<Seat> learners) {
-    return learners
-        .min(
-            Comparator.comparingInt(this::crowding)
-                .thenComparing(Seat::steady, Comparator.reverseOrder()))
-        .map(seat -> new Move(Measure.PROMOTE, seat.id()));
-  }
-
-  /** Moves a vote to another failure domain: by one voter more, and then without the worst one. */
-  private Optional<Move> spread() {
-    List<Seat> voters = seats.stream().filter(Seat::voter).toList();
-    if (!voters.stream().allMatch(seat -> isProven(seat) && seat.hasDomain())) {
+  /**
+   * Returns a voter whose restart would spread the votes better. The log has no command that takes
+   * a vote back, and a removal would interrupt the voter's callers. So this is left to an operator.
+   */
+  Optional<Long> crowdedVoter() {
+    if (voters(seat -> !isProven(seat) || !seat.hasDomain()) > 0) {
       return Optional.empty();
     }
-    if (voters.size() > settings.voters()) {
-      int worst = voters.stream().mapToInt(this::crowding).max().orElseThrow();
-      return release(seat -> worst > 0 && crowding(seat) == worst);
-    }
-    Predicate<Seat> improves =
-        learner ->
-            voters.stream()
-                .anyMatch(
-                    voter -> crowding(learner) - learner.closenessTo(voter) < crowding(voter));
-    return best(steadyFor(longProbation()).filter(Seat::hasDomain).filter(improves));
+    return seats.stream()
+        .filter(seat -> seat.voter() && hasBetterPlace(seat))
+        .max(Comparator.comparingInt(this::crowding))
+        .map(Seat::id);
+  }
+
+  private boolean hasBetterPlace(Seat voter) {
+    return steadyFor(longProbation())
+        .filter(Seat::hasDomain)
+        .anyMatch(learner -> crowding(learner) - learner.closenessTo(voter) < crowding(voter));
   }
 
   /** Returns how close a member is to the voters that stay. */
@@ -232,9 +272,18 @@ record MemberPolicy(
                   && seat.fitness() == Fitness.GONE
                   && isDispensable(seat));
     }
-    return voter.id() == leader
+    return afterLeadership(new Move(Measure.REMOVE, voter.id()));
+  }
+
+  /** A leader leaves its own end to the next leader. */
+  private Optional<Move> afterLeadership(Move end) {
+    return end.member() == leader
         ? first(Measure.MAKE_LEADER, seat -> seat.voter() && seat.isReliable())
-        : Optional.of(new Move(Measure.REMOVE, voter.id()));
+        : Optional.of(end);
+  }
+
+  private boolean isMajority(Predicate<Seat> which) {
+    return 2 * voters(which) > voters(seat -> true);
   }
 
   /** Returns true if most of the other voters are healthy. */

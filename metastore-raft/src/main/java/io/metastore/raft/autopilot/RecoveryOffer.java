@@ -95,6 +95,9 @@ final class RecoveryOffer {
   /** Returns what an operator can do for instances that have no leader. */
   static String advice(List<InstanceState> all) {
     String wait = "the cluster has no leader, and waits for its voters to return with their disks";
+    if (all.stream().allMatch(InstanceState::getNewcomer)) {
+      return wait + ". If they stay away, the instances restore the archive";
+    }
     Optional<InstanceState> issuer = latest(all).filter(one -> !one.getIssuedCode().isEmpty());
     if (issuer.isEmpty()) {
       return wait
@@ -103,20 +106,21 @@ final class RecoveryOffer {
               .map(one -> ". For a recovery, start " + one.getName() + " with automatic membership")
               .orElse("");
     }
+    if (issuer.get().getLast().getIndex() <= 0) {
+      return wait
+          + ". No running instance has received any data. If the voters are lost for good, stop all instances, empty their directories, and restore a backup";
+    }
     String valid = issuer.get().getIssuedCode();
     boolean outdated =
         all.stream()
             .map(InstanceState::getOrderedCode)
             .anyMatch(ordered -> !ordered.isEmpty() && !ordered.equals(valid));
-    return "%s. %sIf most voters are lost for good, take them out of DNS and the list of addresses, and start any instance with the recovery code %s. The cluster then goes on with the data of instance %s, which %s"
+    return "%s. %sIf most voters are lost for good, take them out of DNS and the list of addresses, and start any instance with the recovery code %s. The cluster then goes on with the data of instance %s, which may lack the latest writes"
         .formatted(
             wait,
             outdated ? "The code in the settings is not valid for this outage. " : "",
             valid,
-            issuer.get().getName(),
-            issuer.get().getLast().getIndex() == 0
-                ? "has received no data at all"
-                : "may lack the latest writes");
+            issuer.get().getName());
   }
 
   private static Optional<InstanceState> latest(List<InstanceState> all) {

@@ -32,6 +32,8 @@ record StartPolicy(
     CLAIM,
     /** Begin a cluster, which is empty or has the restored data. */
     FOUND,
+    /** Restore the archive. If it has no data, wait. */
+    RESTORE,
     WAIT,
     REFUSE
   }
@@ -67,10 +69,29 @@ record StartPolicy(
     }
     return obstacleToFounding()
         .map(obstacle -> new Decision(Action.WAIT, obstacle))
-        .orElse(
-            self.getClaimantsList().contains(self.getName())
-                ? new Decision(Action.FOUND, "")
-                : new Decision(Action.CLAIM, "it is about to found the cluster"));
+        .orElseGet(this::stepToFound);
+  }
+
+  private Decision stepToFound() {
+    if (!isRestored(self) && (settings.joinOnly() || remembersCluster())) {
+      return new Decision(Action.RESTORE, "it is about to restore the archive");
+    }
+    return self.getClaimantsList().contains(self.getName())
+        ? new Decision(Action.FOUND, "")
+        : new Decision(Action.CLAIM, "it is about to found the cluster");
+  }
+
+  /**
+   * Returns true for a member that has never had a whole copy, and finds nobody to get one from. It
+   * has never voted, so it can give up its id, which would keep all from restoring the archive.
+   */
+  boolean isStranded() {
+    return self.getNewcomer()
+        && !self.getHasLeader()
+        && !found.any(
+            other ->
+                other.getCluster() == self.getCluster()
+                    && (other.getHasLeader() || !other.getNewcomer()));
   }
 
   /** Returns the members that can give this instance a place; none if it has one. */
@@ -89,6 +110,10 @@ record StartPolicy(
     }
     if (!contacts().isEmpty()) {
       return Optional.of("it was removed from the cluster");
+    }
+    // The code shows that it has waited for a leader.
+    if (isStranded() && !self.getIssuedCode().isEmpty()) {
+      return Optional.of("its cluster has vanished before this instance had a copy of the data");
     }
     // An only voter needs no consent to lead, so two can begin at once. The weaker one gives way.
     Comparator<InstanceState> weight =
@@ -126,15 +151,15 @@ record StartPolicy(
     List<InstanceState> all = all();
     List<InstanceState> restored = all.stream().filter(StartPolicy::isRestored).toList();
     // The memory of a lost cluster is no obstacle to the restore that replaces it.
-    if (all.stream()
-        .anyMatch(isRestored(self) ? Survey::hasData : InstanceState::getKnowsCluster)) {
+    boolean restores = isRestored(self) || all.stream().allMatch(InstanceState::getNewcomer);
+    if (restores ? found.any(Survey::hasData) : remembersCluster()) {
       return Optional.of(whyNotBesideData(restored));
     }
     if (restored.stream().map(InstanceState::getRestored).distinct().count() > 1) {
       return Optional.of(
           "the instances were restored from different backups: restore all from the same one");
     }
-    if (restored.isEmpty() && settings.joinOnly()) {
+    if (restored.isEmpty() && settings.joinOnly() && !self.getNewcomer()) {
       return Optional.of("it has the setting join-only, and has found no cluster");
     }
     if (!found.unclear().isEmpty()) {
@@ -152,13 +177,23 @@ record StartPolicy(
               .formatted(found.missing()));
     }
     Stream<InstanceState> candidates =
-        restored.isEmpty() ? all.stream().filter(one -> !one.getJoinOnly()) : restored.stream();
+        restored.isEmpty()
+            ? all.stream()
+                .filter(one -> !one.getJoinOnly() || one.getNewcomer())
+                .sorted(
+                    Comparator.comparing(InstanceState::getJoinOnly)
+                        .thenComparing(InstanceState::getName))
+            : restored.stream().sorted(Comparator.comparing(InstanceState::getName));
     return Stream.concat(
             all.stream().flatMap(instance -> instance.getClaimantsList().stream()),
-            candidates.map(InstanceState::getName).sorted().limit(1))
+            candidates.map(InstanceState::getName).limit(1))
         .filter(name -> !name.equals(self.getName()))
         .findFirst()
         .map(name -> "instance " + name + " is to found the cluster");
+  }
+
+  private boolean remembersCluster() {
+    return all().stream().anyMatch(InstanceState::getKnowsCluster);
   }
 
   private String whyNotBesideData(List<InstanceState> restored) {
@@ -175,12 +210,14 @@ record StartPolicy(
 
   /**
    * Each address behind a shared name is an instance. A typed list may have spare entries: ports of
-   * this machine, and fewer other machines than could have founded a cluster.
+   * this machine, and fewer other machines than could have founded a cluster. No entry counts as
+   * spare for a restore of the archive by instances that have met data.
    */
   private boolean mayMissData() {
     long machines =
         found.missing().stream().filter(at -> !host(at).equals(host(self.getAddress()))).count();
     return !settings.addresses().containsAll(found.missing())
+        || (!isRestored(self) && remembersCluster() && !found.missing().isEmpty())
         || (settings.founders() > 1 && machines >= settings.founders());
   }
 

@@ -1,12 +1,14 @@
 package io.metastore.raft.autopilot;
 
 import io.metastore.api.AutoCluster;
+import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.InstanceState;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberCommand;
 import io.metastore.core.message.MoveLeaderRequest;
+import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.autopilot.Assessment.Contact;
 import io.metastore.raft.autopilot.Assessment.Sighting;
@@ -17,6 +19,7 @@ import io.metastore.raft.membership.Membership;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,8 +40,9 @@ final class Steering {
   private static final Logger LOG = LoggerFactory.getLogger(Steering.class);
 
   private static final Duration CHANGE_MAX = Duration.ofSeconds(5);
+  private static final Duration ANSWER_INTERVAL = Duration.ofMillis(10);
 
-  private record Observed(long term, MemberPolicy policy) {}
+  private record Observed(long term, MemberPolicy policy, List<Long> excused) {}
 
   private final Departures departures;
   private final PilotedMember own;
@@ -46,9 +50,10 @@ final class Steering {
   private final Map<Long, InstanceState> reports = new ConcurrentHashMap<>();
   // Null while this member does not lead.
   private volatile @Nullable Observed observed;
-  // These two belong to the task.
+  // These three belong to the task.
   private final Assessment assessment;
   private long lookedNanos = System.nanoTime();
+  private long crowdedVoter;
 
   Steering(AutoCluster settings, PilotedMember own, Departures departures) {
     this.departures = departures;
@@ -71,7 +76,9 @@ final class Steering {
     Observed last = observed;
     if (last != null && last.term() == status.term()) {
       MemberPolicy policy = last.policy();
-      answer.setAllStop(policy.allStop()).setSettled(policy.isReady(report.getMember()));
+      answer
+          .setAllStop(policy.allStop() || last.excused().contains(report.getMember()))
+          .setSettled(policy.isReady(report.getMember()));
     }
   }
 
@@ -94,20 +101,54 @@ final class Steering {
     } catch (ExecutionException | TimeoutException | MetastoreException e) {
       LOG.debug("no automatic change of the members, looking again", e);
     }
+    reportCrowding();
   }
 
-  private CompletableFuture<?> begin(Move move) {
+  private void reportCrowding() {
+    long crowded =
+        Optional.ofNullable(observed).flatMap(last -> last.policy().crowdedVoter()).orElse(0L);
+    InstanceState voter = reports.get(crowded);
+    if (crowded != crowdedVoter && voter != null) {
+      LogLine.warn(LOG)
+          .addKeyValue("name", own.name())
+          .addKeyValue("voter", voter.getName())
+          .log("voters share a zone or a node: restart this voter, and its vote moves elsewhere");
+    }
+    crowdedVoter = crowded;
+  }
+
+  private CompletableFuture<?> begin(Move move) throws InterruptedException {
     MemberCommand.Builder change = MemberCommand.newBuilder();
     Membership members = own.membership();
     return switch (move.measure()) {
       case PROMOTE -> members.change(change.setPromote(move.member()).build(), CHANGE_MAX);
       case REMOVE -> members.change(change.setRemove(move.member()).build(), CHANGE_MAX);
+      case EXCUSE -> excuse(move.member());
       case MAKE_LEADER ->
           members
               .facade()
               .moveLeader(
                   MoveLeaderRequest.newBuilder().setTargetID(move.member()).build(), CHANGE_MAX);
     };
+  }
+
+  /** The voters that stay must answer first, because one of them may have just failed. */
+  private CompletableFuture<?> excuse(long member) throws InterruptedException {
+    MemberPolicy policy = Objects.requireNonNull(observed).policy();
+    List<Long> staying =
+        policy.seats().stream()
+            .filter(seat -> seat.voter() && seat.isReliable() && seat.id() != policy.leader())
+            .map(MemberPolicy.Seat::id)
+            .toList();
+    long began = System.nanoTime();
+    while (!own.log().answeredSince(began).containsAll(staying)) {
+      if (System.nanoTime() - began > silenceMin().toNanos()) {
+        return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.UNHEALTHY));
+      }
+      TaskScope.pause(ANSWER_INTERVAL.toNanos());
+    }
+    assessment.excuse(member);
+    return CompletableFuture.allOf();
   }
 
   private Optional<Move> observe() {
@@ -133,7 +174,10 @@ final class Steering {
             .map(member -> sight(member, followers))
             .toList();
     Optional<MemberPolicy> policy = assessment.add(all, status.memberId(), passed);
-    observed = policy.map(latest -> new Observed(status.term(), latest)).orElse(null);
+    observed =
+        policy
+            .map(latest -> new Observed(status.term(), latest, assessment.excused()))
+            .orElse(null);
     return policy.flatMap(MemberPolicy::next);
   }
 

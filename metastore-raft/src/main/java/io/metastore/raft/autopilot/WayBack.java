@@ -17,10 +17,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Return of an instance to a fixed list of members. The instance has usually handed over its vote
- * when it stopped. So it still joins as an instance does, and lets the others do so, until all
- * listed members have returned and vote. It asks for its own vote, changes no other member, and
- * keeps its vote when it stops. Stateless.
+ * Return of an instance to a fixed list of members. The instance may have handed over its vote when
+ * it stopped. So it still joins as an instance does, and lets the others do so, until all listed
+ * members have returned and vote. It asks for its own vote, changes no other member, and keeps its
+ * vote when it stops. Stateless.
  */
 public final class WayBack {
   private WayBack() {}

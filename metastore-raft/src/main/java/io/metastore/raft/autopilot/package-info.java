@@ -11,6 +11,7 @@
  *   Autopilot         a running instance: reports to the leader, answers surveys, and leaves
  *   Steering          the leader's task: changes the members, as Assessment and MemberPolicy decide
  *   Departures        finds evidence that a silent member has ended
+ *   VoterShortage     notices that the cluster has shrunk
  *   Lookout           notices a removal, a second cluster or a lost majority
  *   QuorumRecovery    makes a new cluster of one instance's data, when RecoveryOffer decides so
  *   WayBack           returns an instance to a fixed list of members

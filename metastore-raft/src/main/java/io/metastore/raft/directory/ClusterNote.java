@@ -1,5 +1,6 @@
 package io.metastore.raft.directory;
 
+import io.metastore.api.file.DurableFiles;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.SealedFile;
 import java.io.IOException;
@@ -15,6 +16,8 @@ import java.util.Optional;
 public enum ClusterNote {
   /** The member has run with automatic membership. */
   INSTANCE("automatic-member"),
+  /** The member began empty, and has never caught up. The text is its id. */
+  NEWCOMER("newcomer"),
   /** The cluster began with a backup. The text is the hash of the backup's contents. */
   RESTORED("restored-from");
 
@@ -45,8 +48,10 @@ public enum ClusterNote {
     SealedFile.writeText(directory.resolve(file), MemberIds.hex(cluster) + " " + text);
   }
 
-  /** Deletes the note, if there is one. */
+  /** Deletes the note durably, if there is one. */
   public void delete(Path directory) throws IOException {
-    Files.deleteIfExists(directory.resolve(file));
+    if (Files.deleteIfExists(directory.resolve(file))) {
+      DurableFiles.syncDirectory(directory);
+    }
   }
 }

@@ -59,7 +59,7 @@ final class MemberPolicyTest {
   }
 
   @Test
-  void withinOneZoneAVoteMovesToAnotherNode() {
+  void withinOneZoneAVoteMovesToAnotherNodeWhenItsVoterStops() {
     List<Seat> seats = new ArrayList<>();
     for (String node : List.of("a", "a", "b", "b", "c")) {
       seats.add(
@@ -72,10 +72,23 @@ final class MemberPolicyTest {
               "z",
               node));
     }
-    assertEquals(Optional.empty(), policy(seats.subList(0, 4), 0, 3, List.of()).next());
+    assertEquals(Optional.empty(), policy(seats.subList(0, 4), 0, 3, List.of()).crowdedVoter());
+    assertEquals(Optional.of(1L), policy(seats, 0, 3, List.of()).crowdedVoter());
+    assertEquals(Optional.empty(), policy(seats, 0, 3, List.of()).next());
+    seats.set(1, new Seat(1, true, Fitness.HEALTHY, true, Duration.ofHours(1), "z", "a"));
     assertEquals(Optional.of(new Move(Measure.PROMOTE, 4)), policy(seats, 0, 3, List.of()).next());
-    seats.set(4, new Seat(4, true, Fitness.HEALTHY, false, Duration.ofHours(1), "z", "c"));
-    assertEquals(Optional.of(new Move(Measure.REMOVE, 1)), policy(seats, 0, 3, List.of()).next());
+  }
+
+  @Test
+  void theFirstVotesWaitForAnInstanceThatMayBeInAnotherZone() {
+    List<Seat> seats = new ArrayList<>();
+    for (int id = 0; id < 3; id++) {
+      seats.add(new Seat(id, id == 0, Fitness.HEALTHY, false, Duration.ZERO, "east", ""));
+    }
+    AutoCluster settings = AutoCluster.of("test", List.of("peers:1"));
+    assertTrue(new MemberPolicy(seats, 0, settings, List.of(), true).next().isPresent());
+    seats.add(seat(3, false, Fitness.BEHIND, false));
+    assertEquals(Optional.empty(), new MemberPolicy(seats, 0, settings, List.of(), true).next());
   }
 
   @Test
@@ -83,6 +96,26 @@ final class MemberPolicyTest {
     assertEquals(Optional.empty(), withPendingSuccessor(Fitness.SILENT).next());
     assertEquals(
         Optional.of(new Move(Measure.REMOVE, 3)), withPendingSuccessor(Fitness.GONE).next());
+  }
+
+  @Test
+  void withMinVotersAStopThatEndsTheMajorityWaitsForASuccessor() {
+    AutoCluster settings = AutoCluster.of("test", List.of("peers:1")).withMinVoters(3);
+    List<Seat> seats =
+        new ArrayList<>(
+            List.of(
+                seat(0, true, Fitness.HEALTHY, false),
+                seat(1, true, Fitness.HEALTHY, true),
+                seat(2, true, Fitness.GONE, false)));
+    Supplier<Optional<Move>> next =
+        () -> new MemberPolicy(seats, 0, settings, List.of(), false).next();
+    assertEquals(Optional.of(new Move(Measure.EXCUSE, 1)), next.get());
+    seats.add(seat(3, false, Fitness.BEHIND, false));
+    assertEquals(Optional.empty(), next.get());
+    seats.set(3, new Seat(3, false, Fitness.HEALTHY, false, Duration.ofSeconds(3), "", ""));
+    assertEquals(Optional.of(new Move(Measure.PROMOTE, 3)), next.get());
+    seats.set(3, seat(3, true, Fitness.BEHIND, false));
+    assertEquals(Optional.empty(), new MemberPolicy(seats, 0, settings, List.of(3L), false).next());
   }
 
   private static MemberPolicy withPendingSuccessor(Fitness fitness) {
@@ -120,6 +153,9 @@ final class MemberPolicyTest {
       assertTrue(
           moved.id() != before.leader() && (moved.leaving() || moved.fitness() == Fitness.GONE),
           where);
+    } else if (move.measure() == Measure.EXCUSE) {
+      assertTrue(moved.id() != before.leader() && moved.voter() && moved.leaving(), where);
+      seats.add(seat(moved.id(), true, Fitness.GONE, false));
     } else {
       assertTrue(moved.isReliable() && moved.voter() != (move.measure() == Measure.PROMOTE), where);
       seats.add(seat(moved.id(), true, moved.fitness(), false));
@@ -129,7 +165,9 @@ final class MemberPolicyTest {
     long voters = count(after, Seat::voter);
     assertTrue(voters <= after.settings().voters() + 1, where);
     assertTrue(2 * count(after, s -> s.voter() && s.fitness() == Fitness.HEALTHY) > voters, where);
-    if (count(before, seat -> seat.voter() && seat.leaving()) == 0) {
+    if (count(before, seat -> seat.voter() && seat.leaving()) == 0
+        || 2 * count(before, seat -> seat.voter() && !seat.isOutgoing())
+            > count(before, Seat::voter)) {
       long kept = Math.min(before.settings().voters(), count(before, Seat::voter));
       assertTrue(voters >= (kept == 4 ? 3 : kept), where);
       assertFalse(moved.fitness() == Fitness.SILENT && !moved.leaving(), where);

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -45,6 +46,10 @@ final class ModelCluster {
 
   boolean isVoter(ModelPod pod) {
     return members.getOrDefault(pod.member, false);
+  }
+
+  boolean excuses(ModelPod pod) {
+    return leader != null && leader.assessment.excused().contains(pod.member);
   }
 
   int voters() {
@@ -114,8 +119,11 @@ final class ModelCluster {
     switch (move.measure()) {
       case PROMOTE -> members.put(move.member(), true);
       case MAKE_LEADER -> elect(find(move.member()).orElseThrow());
+      case EXCUSE -> Objects.requireNonNull(leader).assessment.excuse(move.member());
       case REMOVE -> {
-        members.remove(move.member());
+        boolean voted = Boolean.TRUE.equals(members.remove(move.member()));
+        site.require(
+            !voted || voters() >= site.settings.minVoters(), "fewer voters than min-voters");
         removed.add(move.member());
       }
     }

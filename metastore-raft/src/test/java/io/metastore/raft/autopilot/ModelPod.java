@@ -134,7 +134,10 @@ final class ModelPod {
       return;
     }
     if (stopsAt != NEVER) {
-      if (!hasLeader() || site.now > stopsAt || verdict(MemberPolicy::allStop)) {
+      if (!hasLeader()
+          || site.now > stopsAt
+          || verdict(MemberPolicy::allStop)
+          || Objects.requireNonNull(cluster).excuses(this)) {
         afterStop.run();
       }
     } else if (phase == Phase.RUNNING) {
@@ -178,7 +181,7 @@ final class ModelPod {
       }
       case JOIN -> join(site.led().getFirst());
       case REFUSE -> kill(10);
-      case CLAIM, WAIT -> {
+      case CLAIM, RESTORE, WAIT -> {
         if (waited.compareTo(site.settings.startTimeout()) > 0) {
           kill(1);
         }

@@ -30,10 +30,14 @@ final class ModelSite {
   private final List<String> events = new ArrayList<>();
   private long ids;
 
-  ModelSite(long seed) {
+  ModelSite(long seed, boolean mayShrink) {
     this.seed = seed;
     random = new Random(seed);
-    settings = AutoCluster.of("test", List.of("peers:1")).withVoters(any(List.of(3, 3, 5)));
+    int voters = any(List.of(3, 3, 5));
+    settings =
+        AutoCluster.of("test", List.of("peers:1"))
+            .withVoters(voters)
+            .withMinVoters(mayShrink ? 1 : voters);
   }
 
   long nextId() {

@@ -4,6 +4,7 @@ import io.metastore.core.message.InstanceState;
 import io.metastore.testkit.storage.Seed;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -19,7 +20,10 @@ import java.util.stream.Stream;
  *   <li>No recovery drops a write that a disk still has.
  *   <li>A settled cluster needs no recovery after a rollout, a crashing release or a change of its
  *       size. A pause below {@code replace-after} changes no member.
- *   <li>In the end all pods are ready, and the voters are spread over the zones.
+ *   <li>In the end all pods are ready, and the restarts that the log advises spread the voters over
+ *       the zones.
+ *   <li>With kept disks and {@code min-voters}, the cluster is as safe and as available as a fixed
+ *       list. It also gets through rollouts.
  * </ul>
  *
  * <p>The model assumes that:
@@ -42,7 +46,11 @@ public final class Orchestrator {
   private final List<String> zones;
 
   Orchestrator(long seed) {
-    site = new ModelSite(seed);
+    this(seed, /* mayShrink= */ true);
+  }
+
+  Orchestrator(long seed, boolean mayShrink) {
+    site = new ModelSite(seed, mayShrink);
     random = site.random;
     zones = random.nextBoolean() ? List.of("") : List.of("east", "west", "north");
   }
@@ -71,6 +79,47 @@ public final class Orchestrator {
       }
     }
     settle();
+  }
+
+  /** Stops, kills and pauses pods, which all return with their disks. Nobody helps. */
+  void playWithKeptDisks() {
+    int spares = site.any(List.of(0, 0, 1, 2));
+    add(site.settings.voters() + spares);
+    settle();
+    ModelCluster cluster = site.led().getFirst();
+    Map<Long, Boolean> list = Map.copyOf(cluster.members);
+    int tolerated = site.settings.voters() / 2;
+    long lackedMajority = site.now;
+    for (int tick = 0; tick < 600 * ModelSite.SECOND; tick++) {
+      if (random.nextInt(20 * ModelSite.SECOND) == 0) {
+        (random.nextInt(4) == 0 ? some() : List.of(site.any(site.pods))).forEach(this::disturb);
+      }
+      long before = site.now;
+      site.await(1, () -> site.now > before);
+      if (site.pods(pod -> !pod.runs()).size() > tolerated) {
+        lackedMajority = site.now;
+      }
+      site.require(
+          site.now - Math.max(lackedMajority, cluster.ledUntil) <= 2 * ModelSite.SECOND,
+          "a fixed list would take writes");
+      site.require(
+          site.pods(pod -> pod.index == cluster.index).size() > tolerated,
+          "a fixed list would have more copies of a write");
+      site.require(spares > 0 || list.equals(cluster.members), "a voter has lost its id");
+    }
+    site.pass(90);
+    site.require(site.await(90, this::allAreReady), "the cluster is stranded");
+    roll(1 + random.nextInt(3), pod -> pod.stop(pod::delete), 0);
+    site.require(site.await(90, this::allAreReady), "a rollout strands the cluster");
+  }
+
+  private void disturb(ModelPod pod) {
+    int seconds = random.nextInt(60);
+    switch (random.nextInt(4)) {
+      case 0 -> pod.kill(seconds);
+      case 1 -> pod.pause(seconds);
+      default -> pod.stop(() -> pod.kill(seconds));
+    }
   }
 
   /** Takes a step. Returns true if a settled cluster must get over it by itself. */
@@ -213,8 +262,13 @@ public final class Orchestrator {
     List<ModelPod> voters = site.pods(cluster::isVoter);
     int wanted = Math.min(site.pods.size(), site.settings.voters());
     site.require(voters.size() >= wanted, "voters are missing");
+    Optional<Long> crowded =
+        Optional.ofNullable(cluster.policy).flatMap(MemberPolicy::crowdedVoter);
     if (cluster.voters() > voters.size()) {
       add(cluster.voters() - voters.size());
+      settle();
+    } else if (crowded.isPresent()) {
+      site.pods(pod -> pod.member == crowded.get()).forEach(this::restart);
       settle();
     } else {
       site.require(zonesOf(voters) == zonesOf(site.pods), "a zone has no vote");
@@ -233,6 +287,9 @@ public final class Orchestrator {
       site.log("the team orders a recovery");
       site.code = code.group();
       site.any(random.nextBoolean() ? add(1) : site.pods).kill(1);
+    } else if (RecoveryOffer.advice(running).contains("restore a backup")) {
+      site.require(site.pods(pod -> pod.index > 0).isEmpty(), "the advice drops data");
+      restore();
     } else {
       site.log("the team restarts all pods");
       site.pods.forEach(pod -> pod.kill(1));

@@ -17,6 +17,23 @@ final class OrchestratorTest {
     play(Integer.getInteger("metastore.orchestrator.schedules", 500));
   }
 
+  @Test
+  void withKeptDisksAndMinVotersTheClusterIsAsGoodAsAFixedList() {
+    playWithKeptDisks(10);
+  }
+
+  @Test
+  @Tag("long")
+  void withKeptDisksAndMinVotersTheClusterIsAsGoodAsAFixedListInManySchedules() {
+    playWithKeptDisks(Integer.getInteger("metastore.orchestrator.schedules", 500) / 2);
+  }
+
+  private static void playWithKeptDisks(int schedules) {
+    Seed.random("OrchestratorTest")
+        .longs(schedules)
+        .forEach(seed -> new Orchestrator(seed, /* mayShrink= */ false).playWithKeptDisks());
+  }
+
   private static void play(int schedules) {
     Seed.random("OrchestratorTest").longs(schedules).forEach(seed -> new Orchestrator(seed).play());
   }

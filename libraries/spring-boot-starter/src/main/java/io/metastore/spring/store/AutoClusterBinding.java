@@ -20,7 +20,8 @@ import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
 
 /** Translation of {@code metastore.auto-cluster.*} into the setup of a store. */
-record AutoClusterBinding(AutoClusterProperties shared, AutoInstanceProperties own) {
+record AutoClusterBinding(
+    AutoClusterProperties shared, AutoVoterProperties votes, AutoInstanceProperties own) {
   static final String GROUP = "metastore.auto-cluster";
 
   /** Letters of a name for the addresses, in which some may be missing, doubled or swapped. */
@@ -30,7 +31,8 @@ record AutoClusterBinding(AutoClusterProperties shared, AutoInstanceProperties o
 
   private static final AutoClusterBinding UNSET =
       new AutoClusterBinding(
-          new AutoClusterProperties(null, List.of(), null, null, null, null, null),
+          new AutoClusterProperties(null, List.of(), null, null, null, null),
+          new AutoVoterProperties(null, null),
           new AutoInstanceProperties(null, null, null, null, null, null, null));
 
   /**
@@ -43,6 +45,7 @@ record AutoClusterBinding(AutoClusterProperties shared, AutoInstanceProperties o
     var read =
         new AutoClusterBinding(
             StrictBinding.bind(environment, AutoClusterProperties.class),
+            StrictBinding.bind(environment, AutoVoterProperties.class),
             StrictBinding.bind(environment, AutoInstanceProperties.class));
     MetastoreProperties.Embedded embedded = others.embedded();
     if (read.equals(UNSET)) {
@@ -134,7 +137,8 @@ record AutoClusterBinding(AutoClusterProperties shared, AutoInstanceProperties o
     }
     AutoCluster made = checked("addresses", shared.addresses(), all -> AutoCluster.of(token, all));
     made = with(made, "founders", shared.founders(), made::withFounders);
-    made = with(made, "voters", shared.voters(), made::withVoters);
+    made = with(made, "voters", votes.voters(), made::withVoters);
+    made = with(made, "min-voters", votes.minVoters(), made::withMinVoters);
     made = with(made, "recovery-code", own.recoveryCode(), made::withRecoveryCode);
     made = with(made, "join-only", shared.joinOnly(), made::withJoinOnly);
     made = with(made, "zone", own.zone(), made::withZone);

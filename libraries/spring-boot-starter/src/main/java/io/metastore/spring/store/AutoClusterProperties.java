@@ -13,18 +13,16 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param addresses Where to look for the instances, each as host:port. A name may have several IP
  *     addresses.
  * @param founders Number of instances that must meet to found a new cluster. By default 3.
- * @param voters Number of instances with a vote, 3 or 5. By default 3.
  * @param replaceAfter Time after which a silent instance loses its place. By default 15s.
  * @param electionTimeout Time without a leader after which an election starts. By default 1s.
- * @param joinOnly Whether an instance with an empty directory never founds a cluster. By default
- *     false.
+ * @param joinOnly Whether an instance with an empty directory never founds an empty cluster. By
+ *     default false.
  */
 @ConfigurationProperties(AutoClusterBinding.GROUP)
 record AutoClusterProperties(
     @Nullable String token,
     @DefaultValue List<String> addresses,
     @Nullable Integer founders,
-    @Nullable Integer voters,
     @Nullable Duration replaceAfter,
     @Nullable Duration electionTimeout,
     @Nullable Boolean joinOnly) {}

@@ -43,6 +43,7 @@ final class StrictBinding implements BindHandler, PlaceholdersResolver {
           MetastoreProperties.class,
           AutoClusterProperties.class,
           AutoInstanceProperties.class,
+          AutoVoterProperties.class,
           DiscoveryProperties.class,
           InstanceProperties.class,
           OperationProperties.class,

@@ -156,8 +156,10 @@ final class BadPropertiesTest {
   @Test
   void instanceNamesItsPlaceAndOnlyJoins() {
     String zone = "METASTORE_AUTOCLUSTER_ZONE";
-    AutoCluster cluster = automatic("AUTO;A.join-only=true;A.node=n", zone, "z").orElseThrow();
+    AutoCluster cluster =
+        automatic("AUTO;A.join-only=true;A.min-voters=3;A.node=n", zone, "z").orElseThrow();
     assertTrue(cluster.joinOnly());
+    assertEquals(3, cluster.minVoters());
     assertEquals(Optional.of("z"), cluster.zone());
     assertEquals(Optional.of("n"), cluster.node());
     assertEquals(Optional.empty(), automatic("AUTO", zone, "").orElseThrow().zone());

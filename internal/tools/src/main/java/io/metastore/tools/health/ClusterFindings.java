@@ -114,6 +114,13 @@ public final class ClusterFindings {
     }
     cluster.getAlarmsList().forEach(alarm -> all.add(of(alarm)));
     all.addAll(ofMembers(false));
+    if (leader != null && leader.getReport().getVotersMissing() > 0) {
+      all.add(
+          new Finding(
+              false,
+              "The cluster lacks " + leader.getReport().getVotersMissing() + " of its voters",
+              "Fewer disks have each write. Start more instances; min-voters forbids shrinking."));
+    }
     if (versions() > 1) {
       all.add(new Finding(false, "The members have different versions", "Finish the upgrade."));
     }

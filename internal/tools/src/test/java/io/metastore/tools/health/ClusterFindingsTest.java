@@ -52,6 +52,13 @@ final class ClusterFindingsTest {
   }
 
   @Test
+  void aClusterThatHasShrunkSaysSo() {
+    Entry.Builder last = member(1, 1, 4, 90);
+    last.getReportBuilder().setVotersMissing(2);
+    assertEquals(List.of("The cluster lacks 2 of its voters"), summaries(cluster(last)));
+  }
+
+  @Test
   void aLostQuorumComesFirst() {
     assertEquals(
         List.of(

@@ -143,6 +143,18 @@ final class NewcomersIT {
   }
 
   @Test
+  void nobodyRestoresAClusterThatIsOnlyOutOfSight() throws Exception {
+    foundAndArchive();
+    all.adjustment = setup -> setup.backingUp(plan().withLogInterval(Duration.ofMinutes(1)));
+
+    assertWaits("a", Instances.atNewAddresses(), "may still run");
+    assertWaits("b", Instances.atNewAddresses().withJoinOnly(true), "may still run");
+
+    all.start("a", "b");
+    assertAllHaveTheKey();
+  }
+
+  @Test
   void joinOnlyAllowsTheRestoreButNoEmptyCluster() throws Exception {
     assertWaits("a", all.settings.withJoinOnly(true), "it has no data");
     foundAndArchive();

@@ -38,6 +38,7 @@ final class ArchiveRecovery {
   // Time in which a running cluster would have written to the archive.
   private final Duration silence;
 
+  private boolean dataRequired;
   private String obstacle = "";
   private long retryNanos = System.nanoTime();
 
@@ -57,12 +58,17 @@ final class ArchiveRecovery {
     }
   }
 
+  /** Sets whether an empty archive is a reason to wait. */
+  void requireData(boolean required) {
+    dataRequired = required;
+  }
+
   /** Restores the archive unless it is empty. Returns why the instance must wait; empty if not. */
-  Optional<String> attempt(boolean mayBeEmpty) throws InterruptedException {
+  Optional<String> attempt() throws InterruptedException {
     long began = System.nanoTime();
     if (began - retryNanos >= 0) {
       try {
-        restore(mayBeEmpty);
+        restore();
         return Optional.empty();
       } catch (IOException | StartException e) {
         if (Thread.interrupted()) {
@@ -79,10 +85,10 @@ final class ArchiveRecovery {
     return Optional.of(obstacle);
   }
 
-  private void restore(boolean mayBeEmpty) throws IOException, StartException {
+  private void restore() throws IOException, StartException {
     Optional<ArchiveEnd> found = ArchiveEnd.of(archive);
     if (found.isEmpty()) {
-      if (!mayBeEmpty) {
+      if (dataRequired) {
         throw new IOException(
             "it has no data. For an empty cluster, restart all instances with empty directories, and without join-only");
       }

@@ -204,7 +204,8 @@ public final class Entrance {
         }
         boolean begins = next.action() == Action.CLAIM || next.action() == Action.RESTORE;
         if (begins && !mayClaim && archive != null) {
-          Optional<String> refusal = archive.attempt(next.action() == Action.CLAIM);
+          archive.requireData(next.action() == Action.RESTORE);
+          Optional<String> refusal = archive.attempt();
           if (DataDirectory.holdsMember(path)) {
             return own;
           }

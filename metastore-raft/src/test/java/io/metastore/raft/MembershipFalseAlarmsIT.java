@@ -84,7 +84,9 @@ final class MembershipFalseAlarmsIT {
   @Test
   void allSeemToLeaveForGood() throws Exception {
     Set<Long> ids = ids();
-    all.stop(all.names());
+    for (String name : all.names()) {
+      all.stop(List.of(name));
+    }
     all.start("a", "b", "c");
     assertEquals(ids, ids());
     assertWhole();

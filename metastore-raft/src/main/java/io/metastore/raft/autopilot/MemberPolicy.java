@@ -201,9 +201,10 @@ record MemberPolicy(
     }
     if (staying != 1) {
       // A cluster that grows leaves the majority with the voters that have proved themselves.
+      // A voter that keeps crashing delays the readiness of the next one, and so its first crash.
       long proven = voters(this::isProven);
       boolean outnumbered = voters(Seat::isOutgoing) == 0 && 2 * proven == staying + 1;
-      return steadyFor(outnumbered ? settings.replaceAfter() : probation());
+      return steadyFor(outnumbered ? longProbation() : probation());
     }
     if (voters(Seat::isOutgoing) > 0 && !mayShrink()) {
       return steadyFor(probation());

@@ -28,6 +28,11 @@ final class OrchestratorTest {
     playWithKeptDisks(Integer.getInteger("metastore.orchestrator.schedules", 500) / 2);
   }
 
+  @Test
+  void twoCrashingInstancesDoNotOutvoteTwoProvenOnes() {
+    new Orchestrator(-1788461665717363111L).play();
+  }
+
   private static void playWithKeptDisks(int schedules) {
     Seed.random("OrchestratorTest")
         .longs(schedules)

@@ -38,6 +38,7 @@ final class ArchiveRecovery {
   // Time in which a running cluster would have written to the archive.
   private final Duration silence;
 
+  private boolean dataRequired;
   private String obstacle = "";
   private long retryNanos = System.nanoTime();
 
@@ -55,6 +56,11 @@ final class ArchiveRecovery {
     if (RestoredDirectory.isUnfinished(directory) && !DataDirectory.holdsMember(directory)) {
       RestoredDirectory.begin(directory).close();
     }
+  }
+
+  /** Sets whether an empty archive is a reason to wait. */
+  void requireData(boolean required) {
+    dataRequired = required;
   }
 
   /** Restores the archive unless it is empty. Returns why the instance must wait; empty if not. */
@@ -82,6 +88,10 @@ final class ArchiveRecovery {
   private void restore() throws IOException, StartException {
     Optional<ArchiveEnd> found = ArchiveEnd.of(archive);
     if (found.isEmpty()) {
+      if (dataRequired) {
+        throw new IOException(
+            "it has no data. For an empty cluster, restart all instances with empty directories, and without join-only");
+      }
       LogLine.warn(LOG)
           .addKeyValue("name", options.member().name())
           .addKeyValue("archive", archive)

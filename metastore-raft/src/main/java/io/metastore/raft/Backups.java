@@ -5,8 +5,10 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.backup.location.Location;
 import io.metastore.core.member.MemberTable;
+import io.metastore.core.message.Descent;
 import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.StoredDescent;
 import io.metastore.raft.archive.ScheduledSnapshots;
 import io.metastore.raft.archive.SnapshotFiles;
 import io.metastore.raft.archive.SnapshotLayout;
@@ -70,6 +72,7 @@ record Backups(List<BackupPlan> plans) {
                   new SnapshotFiles.Source(
                       options.member().name(),
                       clusterId,
+                      () -> descent(node),
                       () -> node.views.state().revision(),
                       name -> hasDeparted(node, name),
                       node.upkeep.clientSnapshots()::writeNow),
@@ -86,6 +89,12 @@ record Backups(List<BackupPlan> plans) {
         ? CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.CORRUPT))
         : node.cluster()
             .memberList(MemberListRequest.newBuilder().setLinearizable(true).build(), timeout);
+  }
+
+  private static Descent descent(RaftNode node) {
+    try (PublishedView view = node.views.acquire()) {
+      return StoredDescent.of(view.view());
+    }
   }
 
   private static boolean hasDeparted(RaftNode node, String name) {

@@ -176,8 +176,8 @@ final class Replication {
   }
 
   private Proposer newProposer() {
-    // Identifies this run of the member; never 0.
-    long origin = new SecureRandom().nextLong() | 1L;
+    // Identifies this run of the member; never 0. Even, so that it can be the id of a history.
+    long origin = new SecureRandom().nextLong(1, Long.MAX_VALUE) << 1;
     return new Proposer(
         log, stage, origin, DRAIN_MAX, options.tuning().leaderMissedWithin(), options.metrics());
   }

@@ -13,7 +13,7 @@ import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.WriteBatch;
 import io.metastore.backup.BackupSink;
 import io.metastore.backup.ContentHash;
-import io.metastore.backup.archive.ArchiveEnd;
+import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.file.BackupFile;
@@ -159,14 +159,18 @@ final class CheckpointBackupIT {
         "revision " + revision + " in the archive",
         () -> {
           try {
-            return ArchiveEnd.of(Location.of(archive))
-                .filter(end -> end.restorable().getRevision() >= revision)
+            return ArchiveChoice.in(Location.of(archive))
+                .choose(RestorePoint.NEWEST)
+                .filter(end -> end.revision() >= revision)
                 .isPresent();
           } catch (IOException noSnapshotYet) {
             return false;
           }
         });
-    return ArchiveEnd.of(Location.of(archive)).orElseThrow().series();
+    return ArchiveChoice.in(Location.of(archive))
+        .choose(RestorePoint.NEWEST)
+        .orElseThrow()
+        .series();
   }
 
   @EveryEngine

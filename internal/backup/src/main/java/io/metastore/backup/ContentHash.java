@@ -37,6 +37,7 @@ public final class ContentHash implements BackupSink {
             .clearTimeMillis()
             .clearAppliedOrigins()
             .clearMirror()
+            .clearDescent()
             .build());
   }
 

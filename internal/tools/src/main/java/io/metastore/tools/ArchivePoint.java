@@ -2,16 +2,15 @@ package io.metastore.tools;
 
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.backup.BackupException;
+import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.ArchiveSeries.Coverage;
 import io.metastore.backup.archive.RestorePoint;
+import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.location.Location;
-import io.metastore.core.message.LogPosition;
 import io.metastore.protocol.history.TypedTime;
 import java.io.IOException;
 import java.net.URI;
-import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 import picocli.CommandLine.Model.CommandSpec;
@@ -63,64 +62,24 @@ public final class ArchivePoint {
   }
 
   /**
-   * Returns the newest series of an archive that has a point.
+   * Returns the series of an archive from which a point is restored, and prints that choice.
    *
    * @throws ParameterException if there is none; the message says what there is
-   * @throws BackupException if the point is the end, and another series may have a later one
+   * @throws BackupException if a person must choose
    */
   public static ArchiveSeries series(CommandSpec spec, Location archive, RestorePoint point)
       throws IOException {
+    Optional<SeriesSummary> chosen = ArchiveChoice.in(archive).choose(point);
+    if (chosen.isPresent()) {
+      spec.commandLine().getErr().println("Chosen series: " + chosen.get().text());
+      return chosen.get().series();
+    }
     StringJoiner known = new StringJoiner("; ");
     known.setEmptyValue("there is no complete snapshot in it");
-    List<ArchiveSeries> found = ArchiveSeries.in(archive);
-    for (ArchiveSeries series : found.reversed()) {
-      Optional<Coverage> coverage = series.coverage();
-      if (coverage.filter(all -> all.contains(point)).isPresent()) {
-        if (point.equals(RestorePoint.NEWEST)) {
-          requireLast(series, found);
-        }
-        return series;
-      }
-      coverage.ifPresent(all -> known.add(text(all)));
+    for (ArchiveSeries series : ArchiveSeries.in(archive).reversed()) {
+      series.coverage().map(Coverage::text).ifPresent(known::add);
     }
     throw new ParameterException(
         spec.commandLine(), archive + " does not have that point: " + known);
-  }
-
-  /**
-   * Refuses a series that may not have the end of the archive. A later one may lack its snapshot.
-   * An earlier one of the same cluster is ahead if a clock was wrong, or the only member has lost
-   * its data.
-   */
-  private static void requireLast(ArchiveSeries series, List<ArchiveSeries> all)
-      throws IOException {
-    long revision = series.newestRevision();
-    for (ArchiveSeries other : all) {
-      boolean later = other.name().compareTo(series.name()) > 0;
-      if (other.equals(series) || (!later && other.clusterId() != series.clusterId())) {
-        continue;
-      }
-      long reached = other.newestRevision();
-      if (reached > revision || (later && reached != 0 && reached != revision)) {
-        throw new BackupException(
-            ("%s reaches revision %d%s, but %s reaches revision %d: give the directory of"
-                    + " the series to restore")
-                .formatted(
-                    other.folder(),
-                    reached,
-                    later ? " without a snapshot" : "",
-                    series.folder(),
-                    revision));
-      }
-    }
-  }
-
-  /** Describes what can be restored, with times that can be given back. */
-  static String text(Coverage coverage) {
-    return "revision " + text(coverage.from()) + " to revision " + text(coverage.to());
-  }
-
-  private static String text(LogPosition place) {
-    return place.getRevision() + " at " + Instant.ofEpochMilli(place.getTimeMillis());
   }
 }

@@ -1,8 +1,11 @@
 package io.metastore.tools;
 
 import io.metastore.backup.BackupException;
+import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveSeries;
+import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.archive.SeriesCheck;
+import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.location.Location;
 import java.io.IOException;
@@ -57,13 +60,22 @@ public final class SnapshotVerifyCommand implements Callable<Integer> {
     for (ArchiveSeries series : all) {
       SeriesCheck check = SeriesCheck.of(series);
       out.println(series.folder());
-      check.intervals().forEach(interval -> out.println("  " + ArchivePoint.text(interval)));
+      check.intervals().forEach(interval -> out.println("  " + interval.text()));
       if (check.intervals().isEmpty()) {
         out.println("  nothing: there is no complete snapshot");
       }
       check.faults().forEach(fault -> spec.commandLine().getErr().println("metastore: " + fault));
-      intact &= check.faults().isEmpty();
+      // The retention removes the snapshots of a series first. The choice fails if they are needed.
+      intact &=
+          (check.faults().isEmpty() && !check.intervals().isEmpty())
+              || series.snapshots().isEmpty();
     }
+    SeriesSummary chosen =
+        ArchiveChoice.in(archive)
+            .choose(RestorePoint.NEWEST)
+            .orElseThrow(
+                () -> new BackupException(archive + " has no snapshot, so it cannot be restored"));
+    out.println("Series that a restore chooses: " + chosen.text());
     return intact ? 0 : ExitCodes.DATA;
   }
 }

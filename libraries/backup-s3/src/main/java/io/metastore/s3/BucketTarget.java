@@ -25,11 +25,16 @@ final class BucketTarget implements BackupTarget {
 
   @Override
   public List<Entry> list(String folder) throws IOException {
+    return list(folder, "");
+  }
+
+  @Override
+  public List<Entry> list(String folder, String start) throws IOException {
     String prefix = address.key(folder.isEmpty() ? "" : folder + "/");
     List<Entry> entries = new ArrayList<>();
     String token = null;
     do {
-      ListObjectsV2Response page = page(folder, prefix, token);
+      ListObjectsV2Response page = page(folder, prefix + start, token);
       for (S3Object file : page.contents()) {
         entries.add(
             new Entry(

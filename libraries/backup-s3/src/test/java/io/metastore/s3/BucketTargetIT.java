@@ -75,6 +75,9 @@ class BucketTargetIT {
       write(target, "file" + i, 0);
     }
     assertEquals(1003, target.list("").size());
+    String last = target.list("").getLast().name();
+    assertEquals(
+        List.of(last), target.list("", last).stream().map(BackupTarget.Entry::name).toList());
   }
 
   @Test

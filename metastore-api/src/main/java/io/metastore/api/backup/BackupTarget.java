@@ -45,6 +45,14 @@ public interface BackupTarget {
   List<Entry> list(String folder) throws IOException;
 
   /**
+   * Returns those entries of {@link #list(String)} whose names have a prefix. Members call this
+   * often, so a remote target should not fetch the other entries.
+   */
+  default List<Entry> list(String folder, String prefix) throws IOException {
+    return list(folder).stream().filter(entry -> entry.name().startsWith(prefix)).toList();
+  }
+
+  /**
    * Opens a file. The caller may close the stream early, which must not read the rest.
    *
    * @throws java.nio.file.NoSuchFileException if the target can be read, and lacks the file

@@ -24,7 +24,7 @@ final class ArchiveMetrics {
         gauge(
             registry,
             "metastore_archive_failing",
-            "1 if this member cannot write to the archive. 0 if it can, or need not.");
+            "1 if this member cannot write to the archive, or finds another cluster in the way.");
     damaged =
         Counter.builder()
             .name("metastore_archive_damaged_files_total")

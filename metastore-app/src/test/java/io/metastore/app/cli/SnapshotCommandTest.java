@@ -20,6 +20,7 @@ import io.metastore.backup.snapshot.SnapshotFormat;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
+import io.metastore.core.message.Descent;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.LogPosition;
 import io.metastore.core.message.RangeRequest;
@@ -283,7 +284,9 @@ final class SnapshotCommandTest {
             .setRevision(revision)
             .setTimeMillis(beganMillis)
             .build();
-    try (SeriesWriter writer = SeriesWriter.begin(Location.of(archive), 1, 1, start, archive)) {
+    try (SeriesWriter writer =
+        SeriesWriter.begin(
+            Location.of(archive), 1, Descent.getDefaultInstance(), 1, start, archive)) {
       return archive.resolve(writer.series().name());
     }
   }
@@ -304,6 +307,17 @@ final class SnapshotCommandTest {
     String data = "--data-dir=" + temp.resolve("data");
     assertRefused(DATA, ahead + " reaches revision 50", "snapshot", "restore", archive, data);
     assertEquals(0, run("snapshot", "restore", behind, data, "--storage=memory"), this::err);
+    assertTrue(err().contains("Chosen series: " + behind), this::err);
+    assertEquals(DATA, run("snapshot", "verify", archive), this::err);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 50})
+  void anArchiveWithoutASnapshotFailsItsCheck(long revision) throws Exception {
+    Path archive = Files.createDirectory(temp.resolve("archive"));
+    series(archive, 1000, revision);
+    assertEquals(DATA, run("snapshot", "verify", archive), this::err);
+    assertTrue(err().contains("no snapshot"), this::err);
   }
 
   /** Member that sends a snapshot with a revision, and may have no leader. */

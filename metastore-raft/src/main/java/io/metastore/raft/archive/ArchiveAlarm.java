@@ -26,7 +26,9 @@ final class ArchiveAlarm {
   /** Tasks of the archive. Each fails independently of the others. */
   enum Work {
     LOG,
-    SNAPSHOT
+    SNAPSHOT,
+    /** The check that no other history is in the way of a restore. */
+    HISTORY
   }
 
   private final String name;
@@ -66,7 +68,10 @@ final class ArchiveAlarm {
           .addKeyValue("name", name)
           .addKeyValue("part", work)
           .addKeyValue("because", reason)
-          .log("archive cannot be written; clients are served, and it is tried again");
+          .log(
+              work == Work.HISTORY
+                  ? "a restore from the archive may not bring back this cluster; give each cluster an archive of its own"
+                  : "archive cannot be written; clients are served, and it is tried again");
     }
   }
 
@@ -88,7 +93,10 @@ final class ArchiveAlarm {
       LogLine.info(LOG)
           .addKeyValue("name", name)
           .addKeyValue("part", work)
-          .log("archive is written again");
+          .log(
+              work == Work.HISTORY
+                  ? "no other history is reported in the archive any more"
+                  : "archive is written again");
     }
   }
 
@@ -105,17 +113,21 @@ final class ArchiveAlarm {
   Duration failingFor() {
     lock.lock();
     try {
-      return Duration.ofNanos(failing.isEmpty() ? 0 : System.nanoTime() - sinceNanos);
+      return Duration.ofNanos(canWrite() ? 0 : System.nanoTime() - sinceNanos);
     } finally {
       lock.unlock();
     }
+  }
+
+  private boolean canWrite() {
+    return !failing.contains(Work.LOG) && !failing.contains(Work.SNAPSHOT);
   }
 
   /** Returns true if this is a change. */
   private boolean set(Work work, boolean fails) {
     lock.lock();
     try {
-      if (failing.isEmpty()) {
+      if (canWrite()) {
         sinceNanos = System.nanoTime();
       }
       boolean changed = fails ? failing.add(work) : failing.remove(work);

@@ -1,9 +1,11 @@
 package io.metastore.raft.archive;
 
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.SeriesRetention;
 import io.metastore.backup.archive.SeriesSnapshots;
+import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.file.CheckpointBackup;
 import io.metastore.backup.location.Location;
 import io.metastore.core.backup.store.StoreCheckpoints;
@@ -27,8 +29,14 @@ import org.slf4j.LoggerFactory;
 final class ArchiveSnapshots implements SnapshotLayout {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveSnapshots.class);
 
+  /** Least number of intervals between two listings of the whole series. */
+  private static final int LOOKS_PER_LISTING = 30;
+
+  /** A longer listing is made less often, so that the traffic does not grow with the archive. */
+  private static final int FILES_PER_LOOK = 100;
+
   private final Location archive;
-  private final Duration retention;
+  private final BackupPlan plan;
   private final Archiver.Source member;
   private final Supplier<Optional<ArchiveSeries>> written;
   private final StoreCheckpoints checkpoints;
@@ -37,6 +45,8 @@ final class ArchiveSnapshots implements SnapshotLayout {
 
   // The series that the last call of folder() has found.
   private @Nullable ArchiveSeries series;
+  private long lookNanos = System.nanoTime();
+  private int looksUntilListing = LOOKS_PER_LISTING;
 
   /**
    * Creates the layout.
@@ -44,15 +54,14 @@ final class ArchiveSnapshots implements SnapshotLayout {
    * @param written returns the series to which this member writes the log
    */
   ArchiveSnapshots(
-      Location archive,
-      Duration retention,
+      BackupPlan plan,
       Archiver.Source member,
       Supplier<Optional<ArchiveSeries>> written,
       StoreCheckpoints checkpoints,
       NodeMetrics metrics,
       ArchiveAlarm alarm) {
-    this.archive = archive;
-    this.retention = retention;
+    this.plan = plan;
+    archive = Location.of(plan.target());
     this.member = member;
     this.written = written;
     this.checkpoints = checkpoints;
@@ -73,6 +82,32 @@ final class ArchiveSnapshots implements SnapshotLayout {
         .newestSnapshotMillis()
         .map(Instant::ofEpochMilli)
         .filter(time -> time.isBefore(now.plus(Duration.ofMinutes(1))));
+  }
+
+  @Override
+  public boolean isLost() {
+    if (System.nanoTime() - lookNanos < plan.logInterval().toNanos()
+        || alarm.isFailing(ArchiveAlarm.Work.SNAPSHOT)) {
+      return false;
+    }
+    lookNanos = System.nanoTime();
+    ArchiveSeries own = Objects.requireNonNull(series);
+    try {
+      boolean lost = own.snapshots().isEmpty();
+      if (!lost && --looksUntilListing <= 0) {
+        looksUntilListing = LOOKS_PER_LISTING + own.files().entries().size() / FILES_PER_LOOK;
+        lost = own.newestSnapshotMillis().isEmpty();
+      }
+      if (lost) {
+        var loss = new BackupException(own.folder() + " has lost files, and needs a new snapshot");
+        metrics.archiveDamaged();
+        alarm.failed(ArchiveAlarm.Work.SNAPSHOT, loss);
+      }
+      return lost;
+    } catch (IOException e) {
+      LOG.debug("the archive cannot be listed, which the writer of the log reports", e);
+      return false;
+    }
   }
 
   @Override
@@ -113,9 +148,12 @@ final class ArchiveSnapshots implements SnapshotLayout {
   @Override
   public void removeOld(Instant now) {
     try {
-      for (ArchiveSeries one : ArchiveSeries.of(archive, member.clusterId()).reversed()) {
-        if (one.newestRevision() <= member.views().state().revision()) {
-          shorten(one, now);
+      long id = member.descent().getId();
+      for (SeriesSummary one : SeriesSummary.readable(archive).reversed()) {
+        if (one.series().equals(series)
+            || (one.isOf(member.clusterId(), id)
+                && one.revision() <= member.views().state().revision())) {
+          shorten(one.series(), now);
         }
       }
     } catch (IOException e) {
@@ -140,7 +178,8 @@ final class ArchiveSnapshots implements SnapshotLayout {
             .orElse(0);
     long stalledMillis = Math.clamp(ageMillis, 0, alarm.failingFor().toMillis());
     try {
-      int unused = SeriesRetention.removeOld(archive, one, retention.minusMillis(stalledMillis));
+      int unused =
+          SeriesRetention.removeOld(archive, one, plan.retention().minusMillis(stalledMillis));
     } catch (BackupException e) {
       damaged(e);
     }

@@ -9,10 +9,12 @@ import io.metastore.core.backup.store.StoreCheckpoints;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.message.ArchivedEntry;
+import io.metastore.core.message.Descent;
 import io.metastore.core.message.LogPosition;
 import io.metastore.core.message.Member;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreState;
+import io.metastore.core.mvcc.StoredDescent;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.apply.Flusher;
@@ -95,7 +97,25 @@ public final class Archiver {
       Path temporary,
       LogReader log,
       PublishedViews views,
-      BooleanSupplier leads) {}
+      BooleanSupplier leads) {
+    public Source {
+      log = new ReadableLog(log);
+    }
+
+    Descent descent() {
+      try (PublishedView view = views.acquire()) {
+        return StoredDescent.of(view.view());
+      }
+    }
+
+    /** Returns the hash of an entry with commands; 0 if the log has none at that index. */
+    long hash(long index) throws IOException {
+      return log.read(index)
+          .filter(logged -> !logged.group().isEmpty())
+          .map(logged -> SeriesWriter.hash(logged.group()))
+          .orElse(0L);
+    }
+  }
 
   private final BackupPlan plan;
   private final Source member;
@@ -116,6 +136,7 @@ public final class Archiver {
   // The fields below belong to the task.
   private final AppliedTimes times = new AppliedTimes();
   private final StandIn standIn;
+  private final OtherWriters others;
   private boolean standsIn;
   private @Nullable SeriesWriter writer;
   // State of the store after the last entry that was copied.
@@ -142,6 +163,7 @@ public final class Archiver {
     this.clock = clock;
     this.metrics = metrics;
     alarm = new ArchiveAlarm(member.name(), metrics);
+    others = new OtherWriters(archive, member, alarm);
 
     // The first look is due at once.
     partNanos = System.nanoTime() - plan.logInterval().toNanos();
@@ -158,13 +180,7 @@ public final class Archiver {
   /** Returns the layout of the snapshots that belong to this log. */
   public SnapshotLayout snapshots(StoreCheckpoints checkpoints) {
     return new ArchiveSnapshots(
-        archive,
-        plan.retention(),
-        member,
-        () -> Optional.ofNullable(written),
-        checkpoints,
-        metrics,
-        alarm);
+        plan, member, () -> Optional.ofNullable(written), checkpoints, metrics, alarm);
   }
 
   /**
@@ -227,6 +243,7 @@ public final class Archiver {
         giveUpPart();
         // The snapshots are the work of another member now.
         alarm.succeeded(ArchiveAlarm.Work.SNAPSHOT);
+        others.handOver();
       }
       alarm.succeeded(ArchiveAlarm.Work.LOG);
     } catch (IOException e) {
@@ -254,13 +271,12 @@ public final class Archiver {
       // Or the members of a new cluster that waited long for one another would all begin a series.
       standIn.restart(System.nanoTime());
     } else if (due) {
-      List<ArchiveSeries> known = ArchiveSeries.of(archive, member.clusterId());
-      List<LogPosition> others =
-          known.isEmpty() ? List.of() : known.getLast().completeByOthers(member.memberId());
-      standsIn = standIn.isNeeded(others, System.nanoTime());
-      for (LogPosition complete : others) {
-        archivedIndex = Math.max(archivedIndex, complete.getIndex());
-        metrics.archived(complete.getTimeMillis());
+      List<LogPosition> promises = others.promises();
+      Optional<LogPosition> news = standIn.news(promises);
+      standsIn = standIn.isNeeded(promises, System.nanoTime());
+      if (news.isPresent()) {
+        archivedIndex = news.get().getIndex();
+        metrics.archived(news.get().getTimeMillis());
       }
     }
     return standsIn;
@@ -285,6 +301,9 @@ public final class Archiver {
     if (due || partBytes >= PART_BYTES_MAX) {
       finishPart(open);
       written = closing ? null : open.series();
+      if (!closing) {
+        others.check(open.series());
+      }
     }
   }
 
@@ -321,6 +340,10 @@ public final class Archiver {
   }
 
   private void finishPart(SeriesWriter open) throws IOException {
+    if (others.hasForked(open.series(), open.complete().getIndex())) {
+      throw new IOException("a copy of this cluster writes " + open.series().folder() + " too");
+    }
+    open.identify(member.descent().getId());
     open.finish(copied.revision(), copiedMillis);
     partBytes = 0;
     looksAtGap = 0;
@@ -349,15 +372,18 @@ public final class Archiver {
    * @return null if this member cannot decide yet
    */
   private @Nullable SeriesWriter open(StoreState state, long now) throws IOException {
-    long hash = hash(state.appliedIndex());
+    long hash = member.hash(state.appliedIndex());
     List<ArchiveSeries> known = ArchiveSeries.of(archive, member.clusterId());
     for (ArchiveSeries series : known.reversed()) {
       Optional<LogPosition> complete = series.complete();
-      if (complete.isPresent() && isOwnHistory(complete.get())) {
+      if (complete.isPresent()
+          && isOwnHistory(complete.get())
+          && !others.hasForked(series, Long.MAX_VALUE)) {
         return new SeriesWriter(series, member.memberId(), complete.get(), member.temporary());
       }
       if (complete.filter(at -> at.getIndex() > state.appliedIndex()).isPresent()
-          && !member.leads().getAsBoolean()) {
+          && !member.leads().getAsBoolean()
+          && others.mayBeOwn(series.manifests())) {
         return null;
       }
     }
@@ -370,6 +396,7 @@ public final class Archiver {
         SeriesWriter.begin(
             archive,
             member.clusterId(),
+            member.descent(),
             member.memberId(),
             LogPosition.newBuilder()
                 .setIndex(state.appliedIndex())
@@ -394,16 +421,7 @@ public final class Archiver {
    * archived before. Clusters that were restored from the same backup have the same id.
    */
   private boolean isOwnHistory(LogPosition place) throws IOException {
-    return place.getHash() != 0 && hash(place.getIndex()) == place.getHash();
-  }
-
-  private long hash(long index) throws IOException {
-    return member
-        .log()
-        .read(index)
-        .filter(logged -> !logged.group().isEmpty())
-        .map(logged -> SeriesWriter.hash(logged.group()))
-        .orElse(0L);
+    return place.getHash() != 0 && member.hash(place.getIndex()) == place.getHash();
   }
 
   /** Completes the last part, unless that takes long, and ends the copying. */

@@ -102,7 +102,7 @@ public final class ScheduledSnapshots {
     if (folder.isPresent() && known != null && !folder.get().equals(known)) {
       next = now;
     }
-    if (folder.isPresent() && !now.isBefore(next)) {
+    if (folder.isPresent() && (!now.isBefore(next) || layout.isLost())) {
       known = folder.get();
       saveIfDue(now);
     }
@@ -118,6 +118,12 @@ public final class ScheduledSnapshots {
       if (now.isBefore(next)) {
         layout.nothingDue();
       } else if (isCurrent(now)) {
+        // A store that was not current may not have known its history.
+        next = layout.newest(now).map(plan::snapshotAfter).orElse(now);
+        if (now.isBefore(next)) {
+          layout.nothingDue();
+          return;
+        }
         layout.removeOld(now);
         Instant begun = clock.instant();
         layout.save(begun);

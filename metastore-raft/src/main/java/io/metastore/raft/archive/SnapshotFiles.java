@@ -6,6 +6,7 @@ import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.location.Location;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.message.BackupHeader;
+import io.metastore.core.message.Descent;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.options.FileErrors;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +34,7 @@ public final class SnapshotFiles implements SnapshotLayout {
   public record Source(
       String name,
       long clusterId,
+      Supplier<Descent> descent,
       LongSupplier revision,
       Predicate<String> departed,
       Writer writer) {}
@@ -48,14 +51,36 @@ public final class SnapshotFiles implements SnapshotLayout {
   private final SnapshotFolder folder;
   private final NodeMetrics metrics;
   private boolean saved;
+  private boolean strangerReported;
 
   /** Creates the layout in the target of a plan. */
   public SnapshotFiles(BackupPlan plan, Source member, NodeMetrics metrics) {
     this.plan = plan;
     this.member = member;
     this.metrics = metrics;
-    folder = new SnapshotFolder(Location.of(plan.target()), member.name(), member.clusterId());
+    folder = new SnapshotFolder(Location.of(plan.target()), member.name(), this::isOwn);
     metrics.newestSnapshot(0, 0);
+  }
+
+  private boolean isOwn(BackupHeader snapshot) {
+    Descent own = member.descent().get();
+    long id = snapshot.getDescent().getId();
+    boolean beforeFirstEntry =
+        id == 0 && snapshot.getRevision() == Math.max(1, own.getFirstRevision());
+    if (snapshot.getClusterId() == member.clusterId() && (id == own.getId() || beforeFirstEntry)) {
+      return true;
+    }
+    if (saved
+        && !strangerReported
+        && own.getAncestorsList().stream()
+            .noneMatch(one -> one.getClusterId() == snapshot.getClusterId())) {
+      strangerReported = true;
+      LogLine.warn(LOG)
+          .addKeyValue("directory", folder.directory())
+          .addKeyValue("revision", snapshot.getRevision())
+          .log("there are snapshots of another history, which may be lost data; they are kept");
+    }
+    return false;
   }
 
   @Override

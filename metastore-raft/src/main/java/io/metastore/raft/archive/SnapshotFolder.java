@@ -1,6 +1,7 @@
 package io.metastore.raft.archive;
 
 import io.metastore.api.backup.BackupPlan;
+import io.metastore.api.backup.BackupTarget;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.location.Location;
 import io.metastore.core.message.BackupHeader;
@@ -10,7 +11,6 @@ import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -30,8 +30,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Directory with the snapshots that a member has saved by itself, such as {@code
  * n1-20261224T180000Z.snapshot}. Other members may use the same directory. Immutable.
+ *
+ * @param isOwn tests whether a snapshot belongs to the history of the member
  */
-record SnapshotFolder(Location directory, String member, long clusterId) {
+record SnapshotFolder(Location directory, String member, Predicate<BackupHeader> isOwn) {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotFolder.class);
 
   private static final DateTimeFormatter TIME =
@@ -42,8 +44,6 @@ record SnapshotFolder(Location directory, String member, long clusterId) {
   /** File of an instance, whose name is a host and eight random hexadecimal digits. */
   private static final Pattern OF_INSTANCE =
       Pattern.compile("((?:[^%]|%[0-9A-F]{2})+-[0-9a-f]{8})-\\d{8}T\\d{6}Z\\.snapshot.*");
-
-  private static final Duration ABANDONED_AFTER = Duration.ofDays(1);
 
   /** Snapshot of the member, and when it was begun. */
   record Saved(Location file, Instant time, long bytes) {}
@@ -75,7 +75,7 @@ record SnapshotFolder(Location directory, String member, long clusterId) {
     for (Saved saved : files(ENDING)) {
       try {
         BackupHeader header = BackupFile.open(saved.file()).header();
-        if (header.getClusterId() == clusterId) {
+        if (isOwn.test(header)) {
           found.add(new Complete(saved, header.getRevision(), header.getAppliedIndex()));
         }
       } catch (IOException e) {
@@ -115,8 +115,8 @@ record SnapshotFolder(Location directory, String member, long clusterId) {
   }
 
   /**
-   * Removes the oldest snapshots. Those of other clusters and those with a higher revision stay and
-   * do not count, because they may be the only copies of lost data.
+   * Removes the oldest snapshots. Those of other histories and those with a higher revision stay
+   * and do not count, because they may be the only copies of lost data.
    *
    * @param count number of snapshots that remain
    * @param revision the revision of the store
@@ -145,16 +145,12 @@ record SnapshotFolder(Location directory, String member, long clusterId) {
     List<Complete> all = new ArrayList<>();
     Set<Complete> overdue = new HashSet<>();
     for (String name : instanceNames()) {
-      SnapshotFolder other = new SnapshotFolder(directory, name, clusterId);
+      SnapshotFolder other = new SnapshotFolder(directory, name, isOwn);
       List<Complete> saved = other.complete(now);
       all.addAll(saved);
       if (departed.test(name)) {
         saved.stream().filter(file -> isOverdue(file.saved(), plan, now)).forEach(overdue::add);
-        for (Saved unfinished : other.files(Location.UNFINISHED)) {
-          if (unfinished.time().plus(ABANDONED_AFTER).isBefore(now)) {
-            unfinished.file().delete();
-          }
-        }
+        other.removeAbandoned();
       }
     }
     all.removeIf(file -> file.revision() > revision);
@@ -163,6 +159,17 @@ record SnapshotFolder(Location directory, String member, long clusterId) {
     for (Complete old : all.subList(0, Math.max(0, all.size() - plan.kept()))) {
       if (overdue.contains(old)) {
         old.saved().file().delete();
+      }
+    }
+  }
+
+  /**
+   * Removes unfinished files that are old by the clock of the target, which may differ from ours.
+   */
+  private void removeAbandoned() throws IOException {
+    for (BackupTarget.Entry file : directory.abandoned()) {
+      if (time(file.name()).isPresent()) {
+        directory.resolve(file.name()).delete();
       }
     }
   }

@@ -16,6 +16,13 @@ public interface SnapshotLayout {
   /** Returns the time at which the newest usable snapshot was begun; empty if there is none. */
   Optional<Instant> newest(Instant now) throws IOException;
 
+  /**
+   * Returns true if the target has lost what a restore needs. Called often while nothing is due.
+   */
+  default boolean isLost() {
+    return false;
+  }
+
   /** Saves a snapshot, durably. */
   void save(Instant now) throws IOException;
 

@@ -2,7 +2,9 @@ package io.metastore.raft.archive;
 
 import io.metastore.core.message.LogPosition;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Rule for when a follower archives instead of the leader. It does if the leader has no archive,
@@ -28,16 +30,25 @@ final class StandIn {
     changedNanos = nowNanos;
   }
 
+  /** Returns the furthest of some places that the last decision has not seen. */
+  Optional<LogPosition> news(List<LogPosition> others) {
+    return others.stream()
+        .filter(place -> !seen.contains(place))
+        .max(
+            Comparator.comparingLong(LogPosition::getIndex)
+                .thenComparingLong(LogPosition::getTimeMillis));
+  }
+
   /**
    * Returns true if this member should archive.
    *
    * @param others what the manifests of the other members say now
    */
   boolean isNeeded(List<LogPosition> others, long nowNanos) {
-    if (!others.equals(seen)) {
-      seen = List.copyOf(others);
+    if (news(others).isPresent()) {
       changedNanos = nowNanos;
     }
+    seen = List.copyOf(others);
     return nowNanos - changedNanos >= patienceNanos;
   }
 }

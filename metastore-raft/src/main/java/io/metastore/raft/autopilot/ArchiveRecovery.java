@@ -1,7 +1,11 @@
 package io.metastore.raft.autopilot;
 
 import io.metastore.api.backup.BackupPlan;
-import io.metastore.backup.archive.ArchiveEnd;
+import io.metastore.api.backup.BackupTarget;
+import io.metastore.backup.BackupException;
+import io.metastore.backup.archive.ArchiveChoice;
+import io.metastore.backup.archive.RestorePoint;
+import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.location.Location;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.backup.MemberRestore;
@@ -19,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +36,8 @@ import org.slf4j.LoggerFactory;
 final class ArchiveRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveRecovery.class);
   private static final Duration RETRY = Duration.ofSeconds(2);
+  private static final Duration REFUSED_RETRY_MAX = Duration.ofSeconds(30);
+  private static final Duration DOWNLOAD_PAUSE_MAX = Duration.ofHours(1);
   private static final Duration SILENCE_MAX = Duration.ofMinutes(2);
 
   private final NodeOptions options;
@@ -40,6 +47,12 @@ final class ArchiveRecovery {
 
   private String obstacle = "";
   private long retryNanos = System.nanoTime();
+  // The last restore that has failed; null if none has.
+  private @Nullable Failure failure;
+
+  /** Restore of some files that is not tried again for some time, unless they change. */
+  private record Failure(
+      List<BackupTarget.Entry> files, String reason, long nanos, long pauseNanos) {}
 
   ArchiveRecovery(NodeOptions options, BackupPlan plan) {
     this.options = options;
@@ -70,17 +83,19 @@ final class ArchiveRecovery {
         }
         obstacle =
             "the archive cannot be restored yet: "
-                + (e instanceof IOException failure
-                    ? FileErrors.describe(failure)
-                    : e.getMessage());
-        retryNanos = System.nanoTime() + RETRY.toNanos();
+                + (e instanceof IOException io ? FileErrors.describe(io) : e.getMessage());
+        long refusedNanos = failure == null ? 0 : System.nanoTime() - failure.nanos();
+        retryNanos =
+            System.nanoTime()
+                + Math.clamp(refusedNanos / 4, RETRY.toNanos(), REFUSED_RETRY_MAX.toNanos());
       }
     }
     return Optional.of(obstacle);
   }
 
   private void restore() throws IOException, StartException {
-    Optional<ArchiveEnd> found = ArchiveEnd.of(archive);
+    ArchiveChoice choice = ArchiveChoice.in(archive);
+    Optional<SeriesSummary> found = choice.choose(RestorePoint.NEWEST);
     if (found.isEmpty()) {
       LogLine.warn(LOG)
           .addKeyValue("name", options.member().name())
@@ -88,26 +103,51 @@ final class ArchiveRecovery {
           .log("the archive has no data, so the cluster begins empty");
       return;
     }
-    ArchiveEnd end = found.get();
-    if (Duration.between(end.written(), Instant.now()).abs().compareTo(silence) < 0) {
-      throw new IOException(
-          "it was written within the last %d s, so its cluster may still run"
-              .formatted(silence.toSeconds()));
+    long highest = 0;
+    for (SeriesSummary one : choice.all()) {
+      highest = Math.max(highest, one.revision());
+      Instant written = Instant.ofEpochMilli(one.logEnd().getTimeMillis());
+      if (Duration.between(written, Instant.now()).abs().compareTo(silence) < 0) {
+        throw new IOException(
+            "it was written within the last %d s, so its cluster may still run"
+                .formatted(silence.toSeconds()));
+      }
     }
+    List<BackupTarget.Entry> files = found.get().series().folder().list();
+    Failure last = failure != null && failure.files().equals(files) ? failure : null;
+    if (last != null && System.nanoTime() - last.nanos() < last.pauseNanos()) {
+      throw new IOException(last.reason());
+    }
+    try {
+      restore(found.get(), highest - found.get().revision() + QuorumRecovery.REVISION_BUMP);
+    } catch (BackupException | StartException e) {
+      // Damage stays, but a disk or a network may recover.
+      long pause = last == null ? RETRY.toNanos() : 3 * last.pauseNanos();
+      long max = DOWNLOAD_PAUSE_MAX.toNanos();
+      failure =
+          new Failure(
+              files,
+              String.valueOf(e.getMessage()),
+              System.nanoTime(),
+              e instanceof BackupException ? max : Math.min(pause, max));
+      throw e;
+    }
+  }
+
+  private void restore(SeriesSummary end, long bump) throws IOException, StartException {
     // A random token gives the member and the cluster new ids.
     var cluster =
         ClusterOptions.ofNew(options.cluster().initialCluster(), UUID.randomUUID().toString());
-    long bump =
-        end.highestRevision() - end.restorable().getRevision() + QuorumRecovery.REVISION_BUMP;
     LogLine.info(LOG)
         .addKeyValue("name", options.member().name())
         .addKeyValue("series", end.series().folder())
+        .addKeyValue("chosen", end.text())
         .log("no instance has data, so this one restores the archive");
     MemberRestore.Restored restored =
         MemberRestore.of(options, cluster).recover(end.series(), bump);
     LogLine.warn(LOG)
         .addKeyValue("name", options.member().name())
-        .addKeyValue("data-until", Instant.ofEpochMilli(end.restorable().getTimeMillis()))
+        .addKeyValue("data-until", Instant.ofEpochMilli(end.mark().getEnd().getTimeMillis()))
         .addKeyValue("archived-revision", restored.revision() - bump)
         .addKeyValue("revision", restored.revision())
         .log("this instance has restored the cluster from its archive; later writes are lost");

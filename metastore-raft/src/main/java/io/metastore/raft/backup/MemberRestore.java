@@ -8,16 +8,20 @@ import io.metastore.backup.BackupSource;
 import io.metastore.backup.ContentHash;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.RestorePoint;
+import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.file.BackupFile;
+import io.metastore.backup.location.Location;
 import io.metastore.core.backup.store.ArchivedStore;
 import io.metastore.core.backup.store.StoreSource;
 import io.metastore.core.backup.store.StoreWriter;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.Member;
+import io.metastore.core.message.SeriesMark;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.StoreState;
+import io.metastore.core.mvcc.StoredDescent;
 import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.directory.ClusterNote;
 import io.metastore.raft.directory.DataDirectory;
@@ -175,11 +179,15 @@ public record MemberRestore(
     return run(
         directory -> {
           try (LoadedStore loaded = new LoadedStore(directory.temporary(), installed, engine)) {
+            List<SeriesMark> seen = SeriesSummary.marks(new Location(series.folder().target(), ""));
             BackupHeader header;
             try (ArchivedStore archived =
                 ArchivedStore.<StartException>open(series, point, loaded::load)) {
               BackupSource contents = archived.contents();
-              header = header(contents.header(), bump, version.apply(contents.header()));
+              var fields =
+                  header(contents.header(), bump, version.apply(contents.header())).toBuilder();
+              fields.getDescentBuilder().addAllSeen(seen);
+              header = fields.build();
               if (!loaded.canBecome(contents.header())) {
                 Filled copied = copy(directory, contents, header);
                 return loaded.isCheckpoint() ? ofCheckpoint(header, copied.state()) : copied;
@@ -196,7 +204,7 @@ public record MemberRestore(
    */
   private static Filled ofCheckpoint(BackupHeader header, StoreState state) {
     var place = header.toBuilder().clearMembers().clearEngine().clearFiles().clearTimeMillis();
-    return new Filled(header, state, ContentHash.of(place.build().toByteArray()));
+    return new Filled(header, state, ContentHash.of(place.clearDescent().build().toByteArray()));
   }
 
   private Restored run(Filling filling) throws StartException, BackupException {
@@ -276,6 +284,9 @@ public record MemberRestore(
         .setAppliedIndex(Math.max(1, backup.getAppliedIndex()))
         .setAppliedTerm(Math.max(1, backup.getAppliedTerm()))
         .setVersion(version)
+        .setDescent(
+            StoredDescent.after(backup.getClusterId(), backup.getDescent(), backup.getRevision())
+                .setFirstRevision(revision))
         .clearMembers()
         .addAllMembers(founders())
         // Founders with the URLs and the token of a removed member have its id.

@@ -4,6 +4,7 @@ import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.StoreState;
+import io.metastore.core.mvcc.StoredDescent;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
@@ -100,12 +101,13 @@ final class SoleMember {
         .log("this member is now the only one of a new cluster");
   }
 
-  /** Checks the data, and repairs what a crash has left. Returns the state of the store. */
+  /** Checks and repairs the data, and records their descent. Returns the state of the store. */
   private static StoreState state(NodeOptions options, DataDirectory directory)
       throws StartException, IOException {
     try (StorageEngine engine =
             NodeStorage.open(options.engine(), directory, options.tuning().memoryBytes());
         PublishedView view = StoreMeta.publish(engine)) {
+      StoredDescent.leave(engine, directory.identity().clusterId());
       return view.state();
     }
   }

@@ -11,8 +11,9 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.net.Urls;
 import io.metastore.api.storage.StorageEngineProvider;
-import io.metastore.backup.archive.ArchiveEnd;
+import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.RestorePoint;
+import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.location.Location;
 import io.metastore.backup.snapshot.SnapshotFile;
 import io.metastore.core.consensus.NodeMetrics;
@@ -46,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** Provider of embedded stores: each is a node in this JVM. */
 public final class NodeProvider implements EmbeddedProvider {
@@ -110,9 +112,11 @@ public final class NodeProvider implements EmbeddedProvider {
   private static MemberRestore.Restored restore(MemberRestore member, Path backup, long bump)
       throws IOException, StartException {
     if (Files.isDirectory(backup)) {
-      ArchiveEnd end =
-          ArchiveEnd.of(Location.of(backup))
+      SeriesSummary end =
+          ArchiveChoice.in(Location.of(backup))
+              .choose(RestorePoint.NEWEST)
               .orElseThrow(() -> new IOException("the directory has no archive"));
+      LoggerFactory.getLogger(NodeProvider.class).info("chosen series: {}", end.text());
       return member.run(end.series(), RestorePoint.NEWEST, bump);
     }
     try (SnapshotFile snapshot = SnapshotFile.open(backup, true)) {

@@ -6,12 +6,14 @@ import com.google.protobuf.ByteString;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.backup.archive.ArchiveSeries;
+import io.metastore.backup.archive.SeriesWriter;
 import io.metastore.backup.location.Location;
 import io.metastore.core.apply.Commit;
 import io.metastore.core.apply.EntryCodec;
 import io.metastore.core.apply.LocalProposals;
 import io.metastore.core.apply.StateMachine;
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.message.ArchivedEntry;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberCommand;
 import io.metastore.core.message.Proposal;
@@ -48,6 +50,7 @@ final class ArchiveHandoverTest {
   private final TaskScope scope = TaskScope.open("test");
   private final AtomicBoolean oldLeads = new AtomicBoolean(true);
   private volatile boolean entryMissed;
+  private volatile long unreadable;
   @TempDir private Path temp;
   @TempDir private Path archive;
   private StorageEngine engine;
@@ -77,8 +80,15 @@ final class ArchiveHandoverTest {
 
   /** Starts the archiver of a member whose id is the first index of its log. */
   private Archiver start(long first, AtomicBoolean leads) {
+    return start(first, leads, DAY);
+  }
+
+  private Archiver start(long first, AtomicBoolean leads, Duration interval) {
     LogReader log =
         index -> {
+          if (index == unreadable) {
+            throw new IOException("bad sector");
+          }
           if (index < first) {
             entryMissed = true;
             return Optional.empty();
@@ -88,7 +98,7 @@ final class ArchiveHandoverTest {
         };
     Archiver archiver =
         new Archiver(
-            BackupPlan.archive(archive.toUri()).withLogInterval(DAY),
+            BackupPlan.archive(archive.toUri()).withLogInterval(interval),
             new Archiver.Source("n" + first, 1, first, temp, log, store, leads::get),
             InstantSource.system(),
             NodeMetrics.NONE);
@@ -109,6 +119,34 @@ final class ArchiveHandoverTest {
     oldLeads.set(false);
     awaitArchived(successor, 3);
     assertEquals(1, ArchiveSeries.in(Location.of(archive)).size());
+  }
+
+  @Test
+  void anEntryThatStaysUnreadableEndsTheSeries() throws Exception {
+    old.finish();
+    unreadable = 2;
+    apply(2, PUT);
+    apply(3, PUT);
+    awaitArchived(start(1, oldLeads, Duration.ofSeconds(1)), 3);
+    assertEquals(2, ArchiveSeries.in(Location.of(archive)).size());
+  }
+
+  @Test
+  void aSeriesThatACopyHasContinuedIsLeftToIt() throws Exception {
+    ArchiveSeries series = ArchiveSeries.in(Location.of(archive)).getFirst();
+    try (var copy = new SeriesWriter(series, 1, series.complete().orElseThrow(), temp)) {
+      copy.add(
+          ArchivedEntry.newBuilder()
+              .setIndex(2)
+              .setGroup(ByteString.copyFromUtf8("other"))
+              .build());
+      copy.finish(3, 0);
+    }
+    apply(2, PUT);
+    apply(3, PUT);
+    old.finish();
+    awaitArchived(start(1, oldLeads), 3);
+    assertEquals(2, series.complete().orElseThrow().getIndex());
   }
 
   @Test

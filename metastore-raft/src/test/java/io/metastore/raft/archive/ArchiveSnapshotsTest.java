@@ -14,6 +14,7 @@ import io.metastore.core.apply.LocalProposals;
 import io.metastore.core.apply.StateMachine;
 import io.metastore.core.backup.store.StoreCheckpoints;
 import io.metastore.core.message.BackupHeader;
+import io.metastore.core.message.Descent;
 import io.metastore.core.message.LogPosition;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.Figures;
@@ -60,7 +61,9 @@ final class ArchiveSnapshotsTest {
   private ArchiveSeries series(long firstIndex, long... millis) throws IOException {
     var start =
         LogPosition.newBuilder().setIndex(firstIndex).setRevision(1).setTimeMillis(millis[0]);
-    try (var log = SeriesWriter.begin(Location.of(archive), 1, 1, start.build(), temp)) {
+    try (var log =
+        SeriesWriter.begin(
+            Location.of(archive), 1, Descent.getDefaultInstance(), 1, start.build(), temp)) {
       for (int i = 0; i < millis.length; i++) {
         var header =
             BackupHeader.newBuilder()
@@ -75,8 +78,7 @@ final class ArchiveSnapshotsTest {
 
   private ArchiveSnapshots layout(ArchiveSeries written) {
     return new ArchiveSnapshots(
-        Location.of(archive),
-        Duration.ofMillis(5),
+        BackupPlan.archive(archive.toUri()).keepingFor(Duration.ofMillis(5)),
         new Archiver.Source("n1", 1, 1, temp, index -> Optional.empty(), store, () -> true),
         () -> Optional.of(written),
         new StoreCheckpoints(

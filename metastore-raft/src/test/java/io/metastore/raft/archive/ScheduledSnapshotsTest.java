@@ -1,6 +1,7 @@
 package io.metastore.raft.archive;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.ErrorCode;
@@ -8,15 +9,18 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.backup.BackupSink;
 import io.metastore.backup.BackupSource;
 import io.metastore.backup.file.BackupFile;
+import io.metastore.backup.location.Location;
 import io.metastore.backup.snapshot.SnapshotFile;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.message.BackupHeader;
+import io.metastore.core.message.Descent;
 import io.metastore.core.task.TaskScope;
 import io.metastore.testkit.Await;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -36,6 +40,8 @@ final class ScheduledSnapshotsTest {
   @TempDir private Path temp;
   private final AtomicInteger reads = new AtomicInteger();
   private CompletableFuture<Void> current = CompletableFuture.completedFuture(null);
+  private Descent descent = Descent.getDefaultInstance();
+  private long revision = 1;
   private int filesThatFit = Integer.MAX_VALUE;
   private volatile Instant now = START;
 
@@ -74,7 +80,12 @@ final class ScheduledSnapshotsTest {
     Running running = new Running();
     var member =
         new SnapshotFiles.Source(
-            "a/b", cluster(), () -> 1, name -> name.startsWith("gone"), this::writeStore);
+            "a/b",
+            cluster(),
+            () -> descent,
+            () -> revision,
+            name -> name.startsWith("gone"),
+            this::writeStore);
     // The first look at the clock after a snapshot comes when the old files are removed.
     InstantSource clock =
         () -> {
@@ -98,7 +109,13 @@ final class ScheduledSnapshotsTest {
       throw new IOException("No space left on device");
     }
     BackupFile.write(
-        new Empty(BackupHeader.newBuilder().setClusterId(cluster()).setRevision(1).build()), out);
+        new Empty(
+            BackupHeader.newBuilder()
+                .setClusterId(cluster())
+                .setDescent(descent)
+                .setRevision(revision)
+                .build()),
+        out);
   }
 
   @Test
@@ -159,7 +176,9 @@ final class ScheduledSnapshotsTest {
 
   @Test
   void aFileOfAReplacedInstanceThatCannotBeDeletedFailsNoSnapshot() throws Exception {
-    Files.createDirectories(temp.resolve("gone-0123abcd-20261201T170000Z.snapshot.1.part/held"));
+    Path unfinished = temp.resolve("gone-0123abcd-20261201T170000Z.snapshot.1.part");
+    Files.createDirectories(unfinished.resolve("held"));
+    Files.setLastModifiedTime(unfinished, FileTime.fromMillis(0));
     try (Running snapshots = start(temp)) {
       awaitNewest(snapshots, START);
       now = START.plus(HOUR);
@@ -245,6 +264,40 @@ final class ScheduledSnapshotsTest {
   }
 
   @Test
+  void aClusterThatBeganEmptyWithTheSameIdKeepsTheLostSnapshots() throws Exception {
+    earlier("20260101T00", cluster(), 2);
+    descent = Descent.newBuilder().setId(2).build();
+    revision = 3;
+    assertLeft("20260101T00", "20261224T18");
+    descent = Descent.newBuilder().setId(4).build();
+    revision = 4;
+    now = now.plus(HOUR);
+    assertLeft("20260101T00", "20261224T18", "20261224T19");
+    now = now.plus(HOUR);
+    assertLeft("20260101T00", "20261224T18", "20261224T19", "20261224T20");
+    now = now.plus(HOUR);
+    assertLeft("20260101T00", "20261224T18", "20261224T20", "20261224T21");
+  }
+
+  @Test
+  void aWrongClockAndWrongDeparturesLeaveTheNewestSnapshots() throws Exception {
+    List<String> others =
+        List.of(
+            "gone-0000000a-20261224T160000Z.snapshot", "gone-0000000b-20261224T170000Z.snapshot");
+    for (String file : others) {
+      write(file, cluster(), 1);
+    }
+    var folder = new SnapshotFolder(Location.of(temp), "n1", header -> true);
+    BackupPlan plan = BackupPlan.snapshots(temp.toUri()).every(HOUR).keeping(2);
+    try (var upload =
+        Location.of(temp).resolve("gone-0000000a-20261224T180000Z.snapshot").write()) {
+      folder.removeDeparted(name -> true, plan, 1, START.plus(Duration.ofDays(1000)));
+      upload.complete();
+    }
+    assertTrue(names().containsAll(others));
+  }
+
+  @Test
   void theNewSnapshotStaysBesideThoseOfALostLogThatWasLonger() throws Exception {
     var lost = BackupHeader.newBuilder().setClusterId(cluster()).setRevision(1).setAppliedIndex(9);
     for (String time : List.of("20260101T00", "20260102T00")) {
@@ -295,7 +348,9 @@ final class ScheduledSnapshotsTest {
     }
     List<String> kept = Stream.concat(Stream.of(name("20261224T18")), names().stream()).toList();
     write("gone-0000000a-20261224T160000Z.snapshot", cluster(), 1);
-    Files.createFile(temp.resolve("gone-0000000e-20261201T000000Z.snapshot.1.part"));
+    Files.setLastModifiedTime(
+        Files.createFile(temp.resolve("gone-0000000e-20261201T000000Z.snapshot.1.part")),
+        FileTime.fromMillis(0));
     try (Running snapshots = start(temp)) {
       awaitNewest(snapshots, now);
     }

@@ -7,7 +7,8 @@ import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.RefusedException;
-import io.metastore.backup.archive.ArchiveEnd;
+import io.metastore.backup.archive.ArchiveChoice;
+import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.location.Location;
 import io.metastore.testkit.Await;
 import java.io.IOException;
@@ -43,8 +44,9 @@ class ArchiveRestoreTest {
 
   private long archivedRevision() {
     try {
-      return ArchiveEnd.of(Location.of(archive))
-          .map(end -> end.restorable().getRevision())
+      return ArchiveChoice.in(Location.of(archive))
+          .choose(RestorePoint.NEWEST)
+          .map(end -> end.revision())
           .orElse(0L);
     } catch (IOException noSnapshotYet) {
       return 0;

@@ -50,6 +50,16 @@ public record ArchiveSeries(Location folder, String name, long clusterId) {
     public boolean endsBeforeItBegins() {
       return to.getTimeMillis() < from.getTimeMillis();
     }
+
+    /** Describes the range, with times that can be given to a restore. */
+    public String text() {
+      return "revision %d at %s to revision %d at %s"
+          .formatted(
+              from.getRevision(),
+              Instant.ofEpochMilli(from.getTimeMillis()),
+              to.getRevision(),
+              Instant.ofEpochMilli(to.getTimeMillis()));
+    }
   }
 
   /** Returns the series in an archive, or the one that is the given folder. The newest is last. */
@@ -94,39 +104,41 @@ public record ArchiveSeries(Location folder, String name, long clusterId) {
 
   /** Lists the files that the series has now. */
   public SeriesFiles files() throws IOException {
-    return SeriesFiles.list(folder);
+    return files("");
+  }
+
+  SeriesFiles files(String prefix) throws IOException {
+    return SeriesFiles.of(folder, folder.list(prefix));
+  }
+
+  /** Lists the snapshots, without the long list of the log's parts. */
+  public List<SeriesFiles.Snapshot> snapshots() throws IOException {
+    return files("snapshot-").snapshots();
+  }
+
+  /** Reads the manifests, without that list too. */
+  public Manifests manifests() throws IOException {
+    return Manifests.of(this);
   }
 
   /**
    * Returns the place up to which the log is complete; empty if no file says so. The last part
-   * counts too, because a mount that cannot rename may lose a manifest while it is replaced.
+   * counts too, because its manifest may be lost.
    */
   public Optional<LogPosition> complete() throws IOException {
-    SeriesFiles files = files();
-    Optional<LogPosition> promised = complete(files);
+    Optional<LogPosition> promised = manifests().end();
     long index = promised.map(LogPosition::getIndex).orElse(0L);
-    List<Location> later =
-        files.pieces().stream()
+    Optional<SeriesFiles.Piece> later =
+        files().pieces().stream()
             .filter(piece -> piece.last() > index)
-            .max(Comparator.comparingLong(SeriesFiles.Piece::last))
-            .map(SeriesFiles.Piece::path)
-            .stream()
-            .toList();
-    return manifests(later).stream().findFirst().or(() -> promised);
-  }
-
-  /** Returns what each intact manifest says. */
-  public List<LogPosition> promises() throws IOException {
-    return manifests(files().manifests());
-  }
-
-  /**
-   * Returns the highest revision that the manifests and files name, whether or not it can be
-   * restored; 0 if they name none.
-   */
-  public long newestRevision() throws IOException {
-    Optional<LogPosition> covered = coverage().map(Coverage::to);
-    return (covered.isPresent() ? covered : complete()).map(LogPosition::getRevision).orElse(0L);
+            .max(Comparator.comparingLong(SeriesFiles.Piece::last));
+    try {
+      return later.isEmpty()
+          ? promised
+          : Optional.of(LogPiece.read(later.get().path(), entry -> {}).end());
+    } catch (BackupException | NoSuchFileException halfWrittenOrRemoved) {
+      return promised;
+    }
   }
 
   /** Describes a gap in the log after an entry, at which the store has a revision. */
@@ -138,47 +150,19 @@ public record ArchiveSeries(Location folder, String name, long clusterId) {
         + revision;
   }
 
-  private static Optional<LogPosition> complete(SeriesFiles files) throws IOException {
-    return manifests(files.manifests()).stream().max(LATER);
-  }
-
-  static List<LogPosition> manifests(List<Location> manifests) throws IOException {
-    List<LogPosition> ends = new ArrayList<>();
-    for (Location manifest : manifests) {
-      try {
-        ends.add(LogPiece.read(manifest, entry -> {}).end());
-      } catch (BackupException e) {
-        // Half written on a mount that cannot replace files atomically. The log's files remain.
-      } catch (NoSuchFileException e) {
-        // The retention has just removed it.
-      }
-    }
-    return ends;
-  }
-
-  /**
-   * Returns what the manifests of all members but one say. It changes as long as one of them writes
-   * to the archive, because a manifest is written at least once in each interval.
-   */
-  public List<LogPosition> completeByOthers(long member) throws IOException {
-    return manifests(
-        files().manifests().stream()
-            .filter(path -> !path.name().equals(SeriesFiles.manifest(member)))
-            .toList());
-  }
-
   /** Order of places; of two with the same entry, the one that was looked at later is greater. */
-  private static final Comparator<LogPosition> LATER =
+  static final Comparator<LogPosition> LATER =
       Comparator.comparingLong(LogPosition::getIndex).thenComparingLong(LogPosition::getTimeMillis);
 
   /**
    * Returns the time of the newest snapshot, in milliseconds since 1970; empty if there is none
-   * that can be used.
+   * from which the end of the log can be restored.
    */
   public Optional<Long> newestSnapshotMillis() throws IOException {
+    long promised = manifests().end().map(LogPosition::getIndex).orElse(0L);
     SeriesFiles files = files();
     for (SeriesFiles.Snapshot snapshot : files.snapshots().reversed()) {
-      Optional<BackupFile> usable = snapshot.open().filter(files::hasFilesOf);
+      Optional<BackupFile> usable = snapshot.open().filter(file -> files.reaches(file, promised));
       if (usable.isPresent()) {
         return Optional.of(usable.get().header().getTimeMillis());
       }
@@ -194,7 +178,7 @@ public record ArchiveSeries(Location folder, String name, long clusterId) {
       return Optional.empty();
     }
     LogPosition last = snapshots.getLast();
-    LogPosition end = complete(files).filter(at -> LATER.compare(at, last) > 0).orElse(last);
+    LogPosition end = manifests().end().filter(at -> LATER.compare(at, last) > 0).orElse(last);
     return Optional.of(new Coverage(snapshots.getFirst(), beyondManifest(files, end)));
   }
 

@@ -3,11 +3,13 @@ package io.metastore.backup.archive;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveSeries.Coverage;
 import io.metastore.backup.file.LogPiece;
-import io.metastore.backup.location.Location;
 import io.metastore.core.message.LogPosition;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,63 +23,69 @@ import java.util.Optional;
  *     snapshot or a manifest
  */
 public record SeriesCheck(List<Coverage> intervals, List<String> faults) {
+  /** Number of new attempts after the retention has replaced all snapshots. */
+  private static final int REPEATS_MAX = 3;
+
   public SeriesCheck {
     intervals = List.copyOf(intervals);
     faults = List.copyOf(faults);
   }
 
-  /** Reads a series through. */
+  /** Reads a series through. Files that the retention removes meanwhile do not count. */
   public static SeriesCheck of(ArchiveSeries series) throws IOException {
+    return of(series, REPEATS_MAX);
+  }
+
+  private static SeriesCheck of(ArchiveSeries series, int repeats) throws IOException {
     // Before the files are listed, because a running member adds files, and then promises them.
     LogPosition promised = series.complete().orElse(LogPosition.getDefaultInstance());
-    SeriesFiles files = series.files();
-    List<String> faults = manifestFaults(series, files);
-    if (files.snapshots().isEmpty() && !files.pieces().isEmpty()) {
-      faults.add(series.folder() + " has no snapshot: its log cannot be restored");
-    }
+    SeriesFiles listed = series.files();
+    Map<String, String> damage = new LinkedHashMap<>();
     Map<SeriesFiles.Piece, LogPosition> ends = new HashMap<>();
-    for (SeriesFiles.Piece piece : files.pieces()) {
+    for (SeriesFiles.Piece piece : listed.pieces()) {
       try {
         ends.put(piece, LogPiece.read(piece.path(), entry -> {}).end());
-      } catch (BackupException e) {
-        faults.add(String.valueOf(e.getMessage()));
+      } catch (BackupException | NoSuchFileException e) {
+        damage.put(piece.path().name(), String.valueOf(e.getMessage()));
       }
     }
-    List<SeriesFiles.Piece> intact = files.pieces().stream().filter(ends::containsKey).toList();
-    SeriesFiles readable =
-        new SeriesFiles(files.snapshots(), intact, files.manifests(), files.entries());
-    List<Coverage> intervals = new ArrayList<>();
-    for (SeriesFiles.Snapshot snapshot : files.snapshots()) {
+    Map<SeriesFiles.Snapshot, LogPosition> starts = new LinkedHashMap<>();
+    for (SeriesFiles.Snapshot snapshot : listed.snapshots()) {
       try {
-        LogPosition from = SeriesFiles.place(snapshot.intact());
-        if (intervals.isEmpty() || intervals.getLast().to().getIndex() < from.getIndex()) {
-          intervals.add(new Coverage(from, end(readable, ends, from)));
-        }
-      } catch (BackupException e) {
-        faults.add(String.valueOf(e.getMessage()));
+        starts.put(snapshot, SeriesFiles.place(snapshot.intact()));
+      } catch (BackupException | NoSuchFileException e) {
+        damage.put(snapshot.path().name(), String.valueOf(e.getMessage()));
+      }
+    }
+    SeriesFiles left = series.files();
+    if (repeats > 0
+        && !left.snapshots().isEmpty()
+        && Collections.disjoint(left.snapshots(), listed.snapshots())) {
+      return of(series, repeats - 1);
+    }
+    damage.keySet().retainAll(left.entries().keySet());
+    starts.keySet().retainAll(left.snapshots());
+    List<String> faults = new ArrayList<>(series.manifests().faults());
+    faults.addAll(damage.values());
+    if (left.manifests().isEmpty() && !left.pieces().isEmpty()) {
+      faults.add(series.folder() + " has no manifest: the end of its log may be missing");
+    }
+    if (left.snapshots().isEmpty() && !left.pieces().isEmpty()) {
+      faults.add(series.folder() + " has no snapshot: its log cannot be restored");
+    }
+    List<SeriesFiles.Piece> intact = listed.pieces().stream().filter(ends::containsKey).toList();
+    SeriesFiles readable = new SeriesFiles(List.of(), intact, List.of(), Map.of());
+    List<Coverage> intervals = new ArrayList<>();
+    for (LogPosition from : starts.values()) {
+      if (intervals.isEmpty() || intervals.getLast().to().getIndex() < from.getIndex()) {
+        intervals.add(new Coverage(from, end(readable, ends, from)));
       }
     }
     for (Coverage interval : intervals) {
-      gap(series, interval.to(), files, promised).ifPresent(faults::add);
+      gap(series, interval.to(), listed, promised).ifPresent(faults::add);
     }
     return new SeriesCheck(
         intervals.stream().map(interval -> upToManifest(interval, promised)).toList(), faults);
-  }
-
-  private static List<String> manifestFaults(ArchiveSeries series, SeriesFiles files)
-      throws IOException {
-    List<String> faults = new ArrayList<>();
-    for (Location manifest : files.manifests()) {
-      try {
-        var unused = LogPiece.read(manifest, entry -> {});
-      } catch (BackupException e) {
-        faults.add(String.valueOf(e.getMessage()));
-      }
-    }
-    if (files.manifests().isEmpty() && !files.pieces().isEmpty()) {
-      faults.add(series.folder() + " has no manifest: the end of its log may be missing");
-    }
-    return faults;
   }
 
   /** Returns the end of the log that continues a snapshot without a gap. */

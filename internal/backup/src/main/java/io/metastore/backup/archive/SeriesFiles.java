@@ -41,6 +41,9 @@ public record SeriesFiles(
   private static final Pattern PIECE = Pattern.compile("log-(0\\d{18})-(0\\d{18})-[0-9a-f]{16}");
   private static final Pattern MANIFEST = Pattern.compile("manifest-[0-9a-f]{16}");
 
+  private static final Pattern STAMPED =
+      Pattern.compile(".*-fffff([0-9a-f]{8})[0-9a-f]{3}(" + LIST + ")?");
+
   /** Snapshot of the store after an entry. */
   public record Snapshot(long index, Location path) {
     /** Opens the file; empty if its beginning is damaged, or it has just been removed. */
@@ -68,16 +71,26 @@ public record SeriesFiles(
   /** Part of the log. */
   public record Piece(long first, long last, Location path) {}
 
-  static String snapshot(long index, long member) {
-    return "snapshot-%019d-%s".formatted(index, suffix(member));
+  static String snapshot(long index, long seconds, long member) {
+    return "snapshot-%019d-%s".formatted(index, stamp(seconds, member));
   }
 
   static String piece(long first, long last, long member) {
     return "log-%019d-%019d-%s".formatted(first, last, suffix(member));
   }
 
-  static String manifest(long member) {
-    return "manifest-" + suffix(member);
+  /**
+   * Returns the end of a new name, with the running time of the series. Earlier releases take it
+   * for the id of a member.
+   */
+  static String stamp(long seconds, long member) {
+    return "fffff%08x%03x".formatted(seconds, member & 0xfff);
+  }
+
+  /** Returns the running time in a name; 0 for a file of an earlier release. */
+  static long seconds(Location file) {
+    Matcher name = STAMPED.matcher(file.path());
+    return name.matches() ? Long.parseLong(name.group(1), 16) : 0;
   }
 
   /** Returns the end of the names that a member writes. */
@@ -85,12 +98,12 @@ public record SeriesFiles(
     return "%016x".formatted(member);
   }
 
-  static SeriesFiles list(Location folder) throws IOException {
+  static SeriesFiles of(Location folder, List<BackupTarget.Entry> listing) {
     List<Snapshot> snapshots = new ArrayList<>();
     List<Piece> pieces = new ArrayList<>();
     List<Location> manifests = new ArrayList<>();
     Map<String, BackupTarget.Entry> entries = new LinkedHashMap<>();
-    for (BackupTarget.Entry entry : folder.list()) {
+    for (BackupTarget.Entry entry : listing) {
       String name = entry.name();
       Location path = folder.resolve(name);
       entries.put(name, entry);
@@ -128,11 +141,21 @@ public record SeriesFiles(
     return places;
   }
 
-  /** Returns true if the series has all files that a snapshot lists. */
-  boolean hasFilesOf(BackupFile snapshot) {
-    return snapshot.header().getFilesList().stream()
-        .map(FileCopier::sharedName)
-        .allMatch(entries::containsKey);
+  /** Returns true if the series has all files of a snapshot, and the log from it up to an entry. */
+  boolean reaches(BackupFile snapshot, long index) {
+    long reached = snapshot.header().getAppliedIndex();
+    for (Piece piece : pieces) {
+      reached = piece.first() <= reached + 1 ? Math.max(reached, piece.last()) : reached;
+    }
+    return reached >= index && entries.keySet().containsAll(sharedBy(snapshot));
+  }
+
+  long bytes() {
+    return entries.values().stream().mapToLong(BackupTarget.Entry::bytes).sum();
+  }
+
+  static List<String> sharedBy(BackupFile snapshot) {
+    return snapshot.header().getFilesList().stream().map(FileCopier::sharedName).toList();
   }
 
   /** Returns the same files except for one part of the log. */

@@ -1,33 +1,29 @@
 package io.metastore.backup.archive;
 
+import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.location.Location;
 import io.metastore.core.message.LogPosition;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Removal of old files from an archive. Stateless. */
 public final class SeriesRetention {
-  /** Time without a write after which an unfinished file belongs to a member that is gone. */
-  private static final Duration ABANDONED_AFTER = Duration.ofDays(1);
-
   private SeriesRetention() {}
 
   /**
-   * Removes what is not needed to restore any time within the retention. Series of other clusters
-   * stay, because they may be the only copies of lost ones. So does a series with a higher revision
-   * than the current one: the only member of a cluster that loses its data keeps its cluster's id.
+   * Removes what is not needed to restore any time within the retention. Another series goes only
+   * if this one {@linkplain SeriesSummary#continues continues} it. So those of other histories
+   * stay.
    *
    * <p>No single time decides anything, because a clock may be wrong for a while. The retention
    * ends with the earlier of the last two snapshots, and a snapshot is old only if the one before
-   * it is old too.
+   * it is old too. The running time of the series must confirm an age, because all clocks may jump.
    *
    * @param current the series that is shortened, and that may replace others
    * @param retention may be negative, which moves its end towards the present
@@ -44,110 +40,89 @@ public final class SeriesRetention {
     long kept =
         Math.min(snapshots.get(snapshots.size() - 2).getTimeMillis(), newest.getTimeMillis())
             - retention.toMillis();
-    long base = base(snapshots, kept);
     int removed =
-        shorten(files, base)
-            + remove(oldManifests(files, base))
-            + remove(abandoned(current, files));
-    if (files.snapshots().getFirst().index() < base) {
-      removed += SeriesSnapshots.removeUnused(current, Set.of());
-    }
-    for (ArchiveSeries series : ArchiveSeries.of(archive, current.clusterId())) {
-      if (!series.equals(current) && isReplaced(series, newest, kept)) {
-        requireIntact(files, newest.getIndex());
-        SeriesFiles old = series.files();
-        // The manifests go last, because they say that the rest of the series is old.
-        removed +=
-            remove(
-                old.entries().keySet().stream()
-                    .map(series.folder()::resolve)
-                    .sorted(Comparator.comparing(old.manifests()::contains))
-                    .toList());
-        series.folder().delete();
+        remove(
+            current.folder().abandoned().stream()
+                .map(file -> current.folder().resolve(file.name()))
+                .toList());
+    SeriesSummary own = SeriesSummary.of(current);
+    List<SeriesSummary> all = SeriesSummary.readable(archive);
+    for (SeriesSummary old : List.copyOf(all)) {
+      if (!old.series().equals(current)
+          && old.mark().getEnd().getTimeMillis() < kept
+          && own.continues(old)
+          && (!old.origin().hasDescent() || secondsAfter(old, all) >= retention.toSeconds())
+          && new ArchiveChoice(all).canSpare(old)) {
+        // A mount may have kept half of a file.
+        var unused = files.snapshots().getLast().intact();
+        removed += removeWhole(old.series());
+        all.remove(old);
       }
     }
+    long seconds =
+        Math.max(own.mark().getSeconds(), SeriesFiles.seconds(files.snapshots().getLast().path()));
+    return removed + shorten(current, files, base(files, kept, seconds - retention.toSeconds()));
+  }
+
+  private static long secondsAfter(SeriesSummary old, List<SeriesSummary> all) throws IOException {
+    long seconds = 0;
+    for (SeriesSummary later : all) {
+      seconds += later.continues(old) ? later.mark().getSeconds() : 0;
+    }
+    return seconds;
+  }
+
+  private static int removeWhole(ArchiveSeries series) throws IOException {
+    // No snapshot outlives its files. The manifests go last, because they say that the rest is old.
+    int removed = remove(series.snapshots().stream().map(SeriesFiles.Snapshot::path).toList());
+    SeriesFiles rest = series.files();
+    removed +=
+        remove(
+            rest.entries().keySet().stream()
+                .map(series.folder()::resolve)
+                .sorted(Comparator.comparing(rest.manifests()::contains))
+                .toList());
+    series.folder().delete();
     return removed;
   }
 
-  /** Returns true if a series ends before a time, and has nothing that is later than a snapshot. */
-  private static boolean isReplaced(ArchiveSeries series, LogPosition snapshot, long keptMillis)
-      throws IOException {
-    Optional<LogPosition> end = series.complete().filter(at -> at.getTimeMillis() < keptMillis);
-    if (end.isEmpty()) {
-      return false;
-    }
-    // Changes of users and leases make no revision.
-    long revision = series.newestRevision();
-    return revision < snapshot.getRevision()
-        || (revision == snapshot.getRevision() && end.get().getIndex() <= snapshot.getIndex());
-  }
-
-  /** Returns the index of the newest old snapshot; 0 if there is none. */
-  private static long base(List<LogPosition> snapshots, long keptMillis) {
-    long base = 0;
+  /** Returns the position of the newest old snapshot in the list; -1 if there is none. */
+  private static int base(SeriesFiles files, long keptMillis, long keptSeconds) throws IOException {
+    int base = -1;
     boolean afterOld = true;
-    for (LogPosition snapshot : snapshots) {
-      boolean old = snapshot.getTimeMillis() <= keptMillis;
-      if (old && afterOld) {
-        base = snapshot.getIndex();
+    for (int i = 0; i < files.snapshots().size(); i++) {
+      SeriesFiles.Snapshot snapshot = files.snapshots().get(i);
+      Optional<BackupFile> opened = snapshot.open();
+      if (opened.isPresent()) {
+        boolean old =
+            opened.get().header().getTimeMillis() <= keptMillis
+                && SeriesFiles.seconds(snapshot.path()) <= Math.max(0, keptSeconds);
+        base = old && afterOld ? i : base;
+        afterOld = old;
       }
-      afterOld = old;
     }
     return base;
   }
 
-  private static int shorten(SeriesFiles files, long kept) throws IOException {
-    List<Location> old =
-        Stream.concat(
-                files.snapshots().stream()
-                    .filter(snapshot -> snapshot.index() < kept)
-                    .map(SeriesFiles.Snapshot::path),
-                files.pieces().stream()
-                    .filter(piece -> piece.last() <= kept)
-                    .map(SeriesFiles.Piece::path))
-            .toList();
-    if (!old.isEmpty()) {
-      requireIntact(files, kept);
+  private static int shorten(ArchiveSeries series, SeriesFiles files, int base) throws IOException {
+    if (base < 0) {
+      return 0;
     }
-    return remove(old);
-  }
-
-  /** Returns the manifests that promise only removed parts. Each deployment leaves some. */
-  private static List<Location> oldManifests(SeriesFiles files, long kept) throws IOException {
+    SeriesFiles.Snapshot kept = files.snapshots().get(base);
     List<Location> old = new ArrayList<>();
-    boolean superseded = false;
-    for (Location manifest : files.manifests()) {
-      for (LogPosition end : ArchiveSeries.manifests(List.of(manifest))) {
-        if (end.getIndex() < kept) {
-          old.add(manifest);
-        } else {
-          superseded = true;
-        }
-      }
+    Set<String> released = new HashSet<>();
+    for (SeriesFiles.Snapshot snapshot : files.snapshots().subList(0, base)) {
+      old.add(snapshot.path());
+      snapshot.open().map(SeriesFiles::sharedBy).ifPresent(released::addAll);
     }
-    return superseded ? old : List.of();
-  }
-
-  /** Returns the unfinished files of members that were killed, and have not come back. */
-  private static List<Location> abandoned(ArchiveSeries series, SeriesFiles files) {
-    // By the clock of the target, which may differ from this member's.
-    Instant newest =
-        Objects.requireNonNull(files.entries().get(files.snapshots().getLast().path().name()))
-            .modified();
-    return files.entries().values().stream()
-        .filter(file -> file.name().endsWith(Location.UNFINISHED))
-        .filter(file -> file.modified().plus(ABANDONED_AFTER).isBefore(newest))
-        .map(file -> series.folder().resolve(file.name()))
-        .toList();
-  }
-
-  /** Checks a snapshot before older files go, because a mount may have kept half of a file. */
-  private static void requireIntact(SeriesFiles files, long index) throws IOException {
-    for (SeriesFiles.Snapshot snapshot : files.snapshots()) {
-      if (snapshot.index() == index) {
-        var unused = snapshot.intact();
-      }
+    files.pieces().stream()
+        .filter(piece -> piece.last() <= kept.index())
+        .forEach(piece -> old.add(piece.path()));
+    if (old.isEmpty()) {
+      return 0;
     }
+    released.removeAll(SeriesFiles.sharedBy(kept.intact()));
+    return remove(old) + SeriesSnapshots.removeUnused(series, Set.of(), released::contains);
   }
 
   private static int remove(List<Location> files) throws IOException {

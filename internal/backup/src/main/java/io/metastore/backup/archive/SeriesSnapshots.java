@@ -16,12 +16,15 @@ import java.nio.file.NoSuchFileException;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Writer of a member's snapshots into a series.
@@ -31,19 +34,20 @@ import java.util.function.Consumer;
  * series lacks, also after an interruption. The list of the files comes last, and makes them a
  * snapshot.
  *
- * <p>Usually one member at a time writes snapshots. If two do, one may remove files that the other
- * has not listed yet. Such a snapshot fails, or does not count as the {@linkplain
- * ArchiveSeries#newestSnapshotMillis newest}, and is made again.
+ * <p>After a change of the leader, two members may write snapshots. So a file that no snapshot
+ * lists stays for an hour. A snapshot that loses a file all the same fails, and is made again.
  *
  * @param member id of the writer
  */
 public record SeriesSnapshots(ArchiveSeries series, long member) {
+  private static final Duration UNLISTED_MAX = Duration.ofHours(1);
+
   /** Size of a snapshot, and of the part that the series has lacked. */
   public record Sizes(long bytes, long sentBytes) {}
 
   /** Adds a snapshot with the records of a store, durably. */
   public Sizes add(BackupSource store) throws IOException {
-    int unused = removeUnused(series, Set.of());
+    int unused = removeUnused(series, Set.of(), name -> false);
     Location snapshot = location(store.header());
     try (BackupTarget.Upload upload = snapshot.write()) {
       BackupFile.write(store, upload);
@@ -73,7 +77,7 @@ public record SeriesSnapshots(ArchiveSeries series, long member) {
       lacking.put(FileCopier.sharedName(entry.build()), entry.build());
     }
     Set<String> needed = Set.copyOf(lacking.keySet());
-    int unused = removeUnused(series, needed);
+    int unused = removeUnused(series, needed, name -> false);
     for (String name : series.files().entries().keySet()) {
       CheckpointEntry entry = lacking.get(name);
       try {
@@ -89,7 +93,12 @@ public record SeriesSnapshots(ArchiveSeries series, long member) {
     }
     long sentBytes = lacking.values().stream().mapToLong(CheckpointEntry::getBytes).sum();
     // The files of a snapshot that cannot be completed would take the room of the log.
-    series.folder().requireRoom(sentBytes);
+    try {
+      series.folder().requireRoom(sentBytes);
+    } catch (IOException full) {
+      removeUnused(series, needed, name -> true);
+      series.folder().requireRoom(sentBytes);
+    }
     for (CheckpointEntry entry : lacking.values()) {
       try (var upload = series.folder().resolve(FileCopier.sharedName(entry)).write()) {
         if (contents.send(checkpoint.folder(), entry, upload) != entry.getCrc()) {
@@ -98,18 +107,24 @@ public record SeriesSnapshots(ArchiveSeries series, long member) {
         upload.complete();
       }
     }
-    if (!series.files().entries().keySet().containsAll(needed)) {
-      throw new IOException(series.folder() + " has lost files of the new snapshot");
-    }
-    try (BackupTarget.Upload upload = location(checkpoint.header()).write()) {
+    Location list = location(checkpoint.header());
+    try (BackupTarget.Upload upload = list.write()) {
       BackupFile.writeManifest(header.build(), upload);
       upload.complete();
+    }
+    if (!series.files(FileCopier.SHARED).entries().keySet().containsAll(needed)) {
+      list.delete();
+      throw new IOException(series.folder() + " has lost files of the new snapshot");
     }
     return new Sizes(checkpoint.bytes(), sentBytes);
   }
 
-  private Location location(BackupHeader header) {
-    String name = SeriesFiles.snapshot(header.getAppliedIndex(), member);
+  private Location location(BackupHeader header) throws IOException {
+    long seconds = Math.max(1, series.manifests().seconds());
+    for (SeriesFiles.Snapshot earlier : series.snapshots()) {
+      seconds = Math.max(seconds, SeriesFiles.seconds(earlier.path()) + 1);
+    }
+    String name = SeriesFiles.snapshot(header.getAppliedIndex(), seconds, member);
     return series.folder().resolve(header.getEngine().isEmpty() ? name : name + SeriesFiles.LIST);
   }
 
@@ -125,15 +140,22 @@ public record SeriesSnapshots(ArchiveSeries series, long member) {
    * Removes the shared files that no snapshot lists, and the unfinished files of snapshots.
    *
    * @param needed names of further files that stay
+   * @param released tests whether a file may go although it is new
    * @return the number of removed files
    */
-  static int removeUnused(ArchiveSeries series, Set<String> needed) throws IOException {
+  static int removeUnused(ArchiveSeries series, Set<String> needed, Predicate<String> released)
+      throws IOException {
     SeriesFiles files = series.files();
+    Set<String> old =
+        Location.olderThan(files.entries().values(), UNLISTED_MAX)
+            .map(BackupTarget.Entry::name)
+            .collect(Collectors.toSet());
     Set<String> unused = new TreeSet<>(files.entries().keySet());
     unused.removeIf(
         name ->
-            !name.startsWith(FileCopier.SHARED)
-                && !(name.startsWith("snapshot-") && name.endsWith(Location.UNFINISHED)));
+            name.startsWith(FileCopier.SHARED)
+                ? !released.test(name) && !old.contains(name)
+                : !(name.startsWith("snapshot-") && name.endsWith(Location.UNFINISHED)));
     unused.removeAll(needed);
     for (SeriesFiles.Snapshot snapshot : files.snapshots()) {
       Optional<BackupFile> opened = snapshot.open();
@@ -141,11 +163,7 @@ public record SeriesSnapshots(ArchiveSeries series, long member) {
         // It may be readable later, or for a later release. The retention removes it in time.
         unused.removeIf(name -> !name.endsWith(Location.UNFINISHED));
       } else {
-        opened
-            .get()
-            .header()
-            .getFilesList()
-            .forEach(entry -> unused.remove(FileCopier.sharedName(entry)));
+        SeriesFiles.sharedBy(opened.get()).forEach(unused::remove);
       }
     }
     for (String name : unused) {

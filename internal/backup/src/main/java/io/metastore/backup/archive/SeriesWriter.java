@@ -7,8 +7,10 @@ import io.metastore.backup.ContentHash;
 import io.metastore.backup.file.LogPiece;
 import io.metastore.backup.location.Location;
 import io.metastore.core.message.ArchivedEntry;
+import io.metastore.core.message.Descent;
 import io.metastore.core.message.LogPieceHeader;
 import io.metastore.core.message.LogPosition;
+import io.metastore.core.message.SeriesOrigin;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -16,6 +18,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +40,11 @@ public final class SeriesWriter implements Closeable {
   private LogPosition complete;
   private @Nullable OpenPiece piece;
   private @Nullable ArchivedEntry last;
+  private @Nullable SeriesOrigin origin;
+  private long historyId;
+  // Running time of the series, and the reading of System.nanoTime() up to which it is counted.
+  private long seconds;
+  private long countedNanos = System.nanoTime();
 
   /**
    * Continues a series.
@@ -57,14 +65,26 @@ public final class SeriesWriter implements Closeable {
    * @param start the place after which the series has the log
    */
   public static SeriesWriter begin(
-      Location archive, long clusterId, long member, LogPosition start, Path temporary)
+      Location archive,
+      long clusterId,
+      Descent descent,
+      long member,
+      LogPosition start,
+      Path temporary)
       throws IOException {
     ArchiveSeries series =
         ArchiveSeries.begin(
             archive, clusterId, member, Instant.ofEpochMilli(start.getTimeMillis()));
+    SeriesWriter writer = new SeriesWriter(series, member, start, temporary);
+    writer.origin =
+        SeriesOrigin.newBuilder()
+            .setDescent(descent)
+            .setStart(start)
+            .addAllSeen(SeriesSummary.marks(archive))
+            .build();
     try {
-      writeManifest(series, member, start);
-      return new SeriesWriter(series, member, start, temporary);
+      writer.writeManifest(start);
+      return writer;
     } catch (IOException e) {
       try {
         series.folder().delete();
@@ -88,6 +108,11 @@ public final class SeriesWriter implements Closeable {
   /** Returns the index of the last entry that was added. */
   public long lastIndex() {
     return last == null ? complete.getIndex() : last.getIndex();
+  }
+
+  /** Gives the id of its history to a series that has begun before the history's first entry. */
+  public void identify(long id) {
+    historyId = id;
   }
 
   /** Adds an entry. */
@@ -140,7 +165,7 @@ public final class SeriesWriter implements Closeable {
       }
       close();
     }
-    writeManifest(series, member, end.build());
+    writeManifest(end.build());
     complete = end.build();
     last = null;
   }
@@ -159,17 +184,26 @@ public final class SeriesWriter implements Closeable {
     return ContentHash.of(group.asReadOnlyByteBuffer());
   }
 
-  /** Writes the manifest of a member: a part of the log without entries. */
-  private static void writeManifest(ArchiveSeries series, long member, LogPosition complete)
-      throws IOException {
-    String name = SeriesFiles.manifest(member);
+  private void writeManifest(LogPosition end) throws IOException {
+    Manifests earlier = series.manifests();
+    long passed = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - countedNanos);
+    countedNanos += TimeUnit.SECONDS.toNanos(passed);
+    seconds = Math.max(seconds + passed, earlier.seconds() + 1);
+    var header = LogPieceHeader.newBuilder().setClusterId(series.clusterId()).setWriter(member);
+    origin = earlier.origin().orElse(origin);
+    if (origin != null) {
+      header.setOrigin(origin);
+      if (historyId != 0) {
+        header.getOriginBuilder().getDescentBuilder().setId(historyId);
+      }
+    }
+    String name = Manifests.PREFIX + SeriesFiles.stamp(seconds, member);
     try (BackupTarget.Upload file = series.folder().resolve(name).write();
-        LogPiece.Writer manifest =
-            new LogPiece.Writer(
-                file, LogPieceHeader.newBuilder().setClusterId(series.clusterId()).build())) {
-      manifest.finish(complete);
+        LogPiece.Writer manifest = new LogPiece.Writer(file, header.build())) {
+      manifest.finish(end);
       file.complete();
     }
+    earlier.removeUpTo(end.getIndex());
   }
 
   /** Gives up the unfinished part. */

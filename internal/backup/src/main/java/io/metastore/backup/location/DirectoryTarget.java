@@ -72,9 +72,17 @@ final class DirectoryTarget implements BackupTarget {
 
   @Override
   public List<Entry> list(String folder) throws IOException {
+    return list(folder, "");
+  }
+
+  @Override
+  public List<Entry> list(String folder, String prefix) throws IOException {
     Set<Path> paths;
     try (Stream<Path> listed = Files.list(resolve(folder))) {
-      paths = listed.collect(Collectors.toSet());
+      paths =
+          listed
+              .filter(path -> path.getFileName().toString().startsWith(prefix))
+              .collect(Collectors.toSet());
     } catch (NoSuchFileException e) {
 
       requireDirectory();

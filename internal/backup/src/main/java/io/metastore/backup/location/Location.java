@@ -8,6 +8,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -95,9 +98,32 @@ public record Location(BackupTarget target, String path) {
 
   /** Lists this folder, sorted by name. */
   public List<BackupTarget.Entry> list() throws IOException {
-    return target.list(path).stream()
+    return list("");
+  }
+
+  /** Lists the names with a prefix in this folder, sorted. */
+  public List<BackupTarget.Entry> list(String prefix) throws IOException {
+    return target.list(path, prefix).stream()
         .sorted(Comparator.comparing(BackupTarget.Entry::name))
         .toList();
+  }
+
+  /** Returns the unfinished files that nobody has written for a day, by the clock of the target. */
+  public List<BackupTarget.Entry> abandoned() throws IOException {
+    return olderThan(list(), Duration.ofDays(1))
+        .filter(file -> file.name().endsWith(UNFINISHED))
+        .toList();
+  }
+
+  /** Returns the files that were written some time before the newest one. */
+  public static Stream<BackupTarget.Entry> olderThan(
+      Collection<BackupTarget.Entry> files, Duration age) {
+    Instant newest =
+        files.stream()
+            .map(BackupTarget.Entry::modified)
+            .max(Comparator.naturalOrder())
+            .orElse(Instant.EPOCH);
+    return files.stream().filter(file -> file.modified().plus(age).isBefore(newest));
   }
 
   /** See {@link BackupTarget#read}. */

@@ -11,12 +11,15 @@ import io.metastore.backup.file.CheckpointBackup;
 import io.metastore.backup.location.Location;
 import io.metastore.core.message.ArchivedEntry;
 import io.metastore.core.message.BackupHeader;
+import io.metastore.core.message.Descent;
 import io.metastore.core.message.LogPosition;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -44,7 +47,9 @@ final class SeriesSnapshotsTest {
 
   private void begin(long cluster, long hour, long revision) throws IOException {
     var start = LogPosition.newBuilder().setTimeMillis(hour * HOUR).setRevision(revision).build();
-    try (SeriesWriter writer = SeriesWriter.begin(Location.of(archive), cluster, 1, start, temp)) {
+    try (SeriesWriter writer =
+        SeriesWriter.begin(
+            Location.of(archive), cluster, Descent.getDefaultInstance(), 1, start, temp)) {
       series = writer.series();
     }
   }
@@ -113,8 +118,33 @@ final class SeriesSnapshotsTest {
   void anInterruptedSnapshotGoesOnAndLeavesNothingUnused() throws IOException {
     sent(1, "aaa", "bbb");
     snapshot(0).delete();
+    for (Path file : shared().values()) {
+      Files.setLastModifiedTime(file, FileTime.fromMillis(0));
+    }
     assertEquals(1, sent(2, "aaa", "c"));
     assertEquals(Set.of("aaa", "c"), shared().keySet());
+  }
+
+  @Test
+  void theFilesOfAFormerLeaderStayUntilItsListArrives() throws IOException {
+    sent(1, "old");
+    Path list = archive.resolve(snapshot(0).path());
+    Path late = Files.move(list, temp.resolve("list"));
+    sent(1_000_000, "new");
+    Files.move(late, list);
+    assertEquals(List.of("old"), unpacked(BackupFile.open(snapshot(0))));
+  }
+
+  @Test
+  void aClusterOfAnEarlierReleaseFollowsAnotherUnlessItBeganEmpty() throws IOException {
+    sent(5, "a");
+    series = ArchiveSeries.begin(Location.of(archive), 2, 1, Instant.ofEpochMilli(6 * HOUR));
+    sent(7, "b");
+    assertEquals(series, end().orElseThrow().series());
+    series = ArchiveSeries.begin(Location.of(archive), 3, 1, Instant.ofEpochMilli(8 * HOUR));
+    sent(1, "c");
+    sent(9, "c");
+    assertThrows(BackupException.class, this::end);
   }
 
   @Test
@@ -189,18 +219,17 @@ final class SeriesSnapshotsTest {
     assertThrows(BackupException.class, () -> new CheckpointFolder(temp).resolve(name));
   }
 
-  private Optional<ArchiveEnd> end() throws IOException {
-    return ArchiveEnd.of(Location.of(archive));
+  private Optional<SeriesSummary> end() throws IOException {
+    return ArchiveChoice.in(Location.of(archive)).choose(RestorePoint.NEWEST);
   }
 
   @Test
-  void theEndHasTheLastSnapshotAndKnowsLaterRevisions() throws IOException {
+  void laterRevisionsWithoutASnapshotAreNotGivenUpUnasked() throws IOException {
     assertEquals(Optional.empty(), end());
     sent(5, "a");
-    ArchiveSeries restorable = series;
+    assertEquals(series, end().orElseThrow().series());
     begin(2, 6, 1000);
-    assertEquals(restorable, end().orElseThrow().series());
-    assertEquals(1000, end().orElseThrow().highestRevision());
+    assertThrows(BackupException.class, this::end);
   }
 
   @Test
@@ -215,7 +244,7 @@ final class SeriesSnapshotsTest {
   @Test
   void anArchiveOfTwoRunningClustersHasNoEnd() throws IOException {
     try (var first = new SeriesWriter(series, 1, LogPosition.getDefaultInstance(), temp)) {
-      first.finish(1, 9 * HOUR);
+      first.finish(2, 9 * HOUR);
     }
     begin(2, 1, 1);
     sent(2, "a");

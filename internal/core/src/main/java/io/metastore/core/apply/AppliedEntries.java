@@ -10,6 +10,7 @@ import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.message.AppliedOrigin;
 import io.metastore.core.mvcc.OverlayView;
 import io.metastore.core.mvcc.StoreMeta;
+import io.metastore.core.mvcc.StoredDescent;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -132,6 +133,9 @@ public final class AppliedEntries {
     SeenBatches known = origins.get(entry.origin());
     if (known != null && known.has(entry.batch())) {
       return false;
+    }
+    if (origins.isEmpty()) {
+      StoredDescent.begin(view, entry.origin());
     }
     SeenBatches run =
         known == null ? new SeenBatches(entry.batch(), 1, index) : known.with(entry.batch(), index);

@@ -15,6 +15,7 @@ import io.metastore.core.message.AuthSwitch;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
+import io.metastore.core.message.Descent;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.mirror.MirrorTable;
 import io.metastore.core.mvcc.KeyRecord;
@@ -22,6 +23,7 @@ import io.metastore.core.mvcc.LeaseRecord;
 import io.metastore.core.mvcc.LeaseTable;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreState;
+import io.metastore.core.mvcc.StoredDescent;
 import io.metastore.core.mvcc.VersionKey;
 import io.metastore.core.origin.OriginReader;
 import io.metastore.core.quota.Alarms;
@@ -45,7 +47,8 @@ public final class StoreSource implements BackupSource {
     this.view = view;
     StoreState state = view.state();
     AuthState auth = AuthTable.read(view.view());
-    header =
+    Descent descent = StoredDescent.of(view.view());
+    BackupHeader.Builder fields =
         BackupHeader.newBuilder()
             .setClusterId(clusterId)
             .setRevision(state.revision())
@@ -63,8 +66,8 @@ public final class StoreSource implements BackupSource {
             .addAllRoles(auth.roles().values())
             .addAllAlarms(Alarms.list(view.view(), AlarmType.NONE))
             .addAllMembers(MemberTable.list(view.view()))
-            .addAllRemovedMembers(MemberTable.removed(view.view()))
-            .build();
+            .addAllRemovedMembers(MemberTable.removed(view.view()));
+    header = (descent.getSerializedSize() == 0 ? fields : fields.setDescent(descent)).build();
   }
 
   private StoreSource(PublishedView view, BackupHeader header) {

@@ -18,6 +18,7 @@ import io.metastore.core.mvcc.LeaseRecord;
 import io.metastore.core.mvcc.OverlayView;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.StoreState;
+import io.metastore.core.mvcc.StoredDescent;
 import io.metastore.core.origin.OriginWriter;
 import io.metastore.core.quota.Alarms;
 import io.metastore.core.version.ClusterVersion;
@@ -77,6 +78,9 @@ public final class StoreWriter implements BackupSink, AutoCloseable {
     header.getMembersList().forEach(member -> MemberTable.put(view, member));
     header.getRemovedMembersList().forEach(id -> MemberTable.remove(view, id));
     StoredVersion.raise(view, header.getVersion());
+    if (header.hasDescent()) {
+      StoredDescent.put(view, header.getDescent());
+    }
   }
 
   static StoreState state(BackupHeader header, long keys, int alarms) {

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -258,7 +259,9 @@ final class ArchiveTest {
 
   @Test
   void aLogWithoutItsManifestOrItsSnapshotIsAFault() throws Exception {
-    Files.delete(file("manifest-"));
+    for (Location manifest : series.files().manifests()) {
+      manifest.delete();
+    }
     assertEquals(1, SeriesCheck.of(series).faults().size());
     Files.delete(file("snapshot-"));
     assertEquals(2, SeriesCheck.of(series).faults().size());
@@ -275,10 +278,8 @@ final class ArchiveTest {
   @Test
   void aHalfWrittenPartWithoutAManifestIsNotMissed() throws Exception {
     rig.writeTo(12);
-    Path manifest = file("manifest-");
-    byte[] before = Files.readAllBytes(manifest);
     rig.part(series, ArchiveRig.MEMBER, 9, 12);
-    Files.write(manifest, before);
+    series.files().manifests().getLast().delete();
     assertEquals(25, series.coverage().orElseThrow().to().getRevision());
     cut(part(10));
     assertEquals(19, series.coverage().orElseThrow().to().getRevision());
@@ -350,9 +351,10 @@ final class ArchiveTest {
     rig.snapshot(series);
     rig.writeTo(12);
     rig.snapshot(series);
+    rig.part(series, ArchiveRig.MEMBER, 9, 10);
+    rig.part(series, ArchiveRig.MEMBER, 10, 12);
     int unused = SeriesRetention.removeOld(Location.of(rig.archive), series, Duration.ZERO);
-    assertEquals(
-        List.of(series.folder().resolve("manifest-0000000000000007")), series.files().manifests());
+    assertEquals(Set.of(ArchiveRig.MEMBER), series.manifests().promises().keySet());
     assertEquals(List.of(false, true), List.of(Files.exists(abandoned), Files.exists(inUse)));
   }
 
@@ -369,7 +371,7 @@ final class ArchiveTest {
     assertEquals(
         0, SeriesRetention.removeOld(Location.of(rig.archive), next, Duration.ofSeconds(1)));
     assertEquals(
-        5, SeriesRetention.removeOld(Location.of(rig.archive), next, Duration.ofMillis(999)));
+        6, SeriesRetention.removeOld(Location.of(rig.archive), next, Duration.ofMillis(999)));
     assertEquals(List.of(stranger, next), ArchiveSeries.in(Location.of(rig.archive)));
   }
 

@@ -1,0 +1,129 @@
+package io.metastore.backup.archive;
+
+import io.metastore.backup.BackupException;
+import io.metastore.backup.file.LogPiece;
+import io.metastore.backup.location.Location;
+import io.metastore.core.message.LogPieceHeader;
+import io.metastore.core.message.LogPosition;
+import io.metastore.core.message.SeriesOrigin;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Manifests of a series at one moment. Each is a part of the log without entries, which says how
+ * far the log goes, and where the series came from.
+ *
+ * @param files all of them, the oldest first
+ * @param intact contents of the newest ones, and of those of earlier releases
+ * @param faults one line for each of those that is damaged
+ */
+public record Manifests(List<Location> files, Map<Location, LogPiece> intact, List<String> faults) {
+  /** Beginning of their names. */
+  public static final String PREFIX = "manifest-";
+
+  private static final Logger LOG = LoggerFactory.getLogger(Manifests.class);
+
+  /** A target that forbids deletions has thousands. */
+  private static final int READ_MAX = 4;
+
+  private static final int LISTINGS_MAX = 5;
+
+  static Manifests of(ArchiveSeries series) throws IOException {
+    for (int listings = 1; ; listings++) {
+      try {
+        return read(series.files(PREFIX).manifests());
+      } catch (NoSuchFileException superseded) {
+        if (listings == LISTINGS_MAX) {
+          throw superseded;
+        }
+      }
+    }
+  }
+
+  private static Manifests read(List<Location> files) throws IOException {
+    Map<Location, LogPiece> intact = new LinkedHashMap<>();
+    List<String> faults = new ArrayList<>();
+    for (Location file : files.reversed()) {
+      try {
+        if (intact.size() < READ_MAX || SeriesFiles.seconds(file) == 0) {
+          intact.put(file, LogPiece.read(file, entry -> {}));
+        }
+      } catch (BackupException e) {
+        faults.add(String.valueOf(e.getMessage()));
+      } catch (NoSuchFileException e) {
+        if (intact.isEmpty()) {
+          throw e;
+        }
+      }
+    }
+    return new Manifests(files, intact, faults);
+  }
+
+  /**
+   * Returns the places up to which the log is said to be complete, by the newest manifest of each
+   * member.
+   */
+  public Map<Long, LogPosition> promises() {
+    Map<Long, LogPosition> promises = new HashMap<>();
+    intact.forEach(
+        (file, manifest) -> {
+          long writer = manifest.header().getWriter();
+          promises.merge(
+              writer != 0
+                  ? writer
+                  : Long.parseUnsignedLong(file.name().substring(PREFIX.length()), 16),
+              manifest.end(),
+              (newer, older) ->
+                  older.getIndex() > newer.getIndex()
+                          || (writer == 0 && ArchiveSeries.LATER.compare(older, newer) > 0)
+                      ? older
+                      : newer);
+        });
+    return promises;
+  }
+
+  Optional<LogPosition> end() {
+    return promises().values().stream().max(ArchiveSeries.LATER);
+  }
+
+  /** Returns the beginning of the series; empty if an earlier release has begun it. */
+  public Optional<SeriesOrigin> origin() {
+    return intact.values().stream()
+        .map(LogPiece::header)
+        .filter(LogPieceHeader::hasOrigin)
+        .map(LogPieceHeader::getOrigin)
+        .findFirst();
+  }
+
+  /** Returns the time for which members have written the series. */
+  long seconds() {
+    return files.isEmpty() ? 0 : SeriesFiles.seconds(files.getLast());
+  }
+
+  /**
+   * Removes those that a new manifest supersedes. The newest stays, in case that one is damaged.
+   */
+  void removeUpTo(long index) {
+    try {
+      for (Location file : files.subList(0, Math.max(0, files.size() - 1))) {
+        LogPiece read = intact.get(file);
+        // A member of an earlier release may write its manifest again at any time.
+        if (read == null
+            || read.end().getIndex() < index
+            || (read.end().getIndex() == index && SeriesFiles.seconds(file) != 0)) {
+          file.delete();
+        }
+      }
+    } catch (IOException e) {
+      LOG.debug("an old manifest stays, as in a target that locks its files for some time", e);
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package io.metastore.raft;
+
+import static io.metastore.raft.Nodes.put;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.metastore.api.file.FileTrees;
+import io.metastore.backup.archive.ArchiveChoice;
+import io.metastore.backup.archive.RestorePoint;
+import io.metastore.backup.archive.SeriesSummary;
+import io.metastore.backup.location.Location;
+import io.metastore.core.message.Ancestor;
+import io.metastore.raft.backup.MemberRestore;
+import io.metastore.raft.options.ArchiveOptions;
+import io.metastore.raft.options.EngineOptions;
+import io.metastore.testkit.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Clusters that follow one another in one archive, or write it together. */
+class ArchiveDescentIT {
+  @TempDir private Path temp;
+  @TempDir private Path archive;
+
+  private TestCluster cluster(String name, String engine) throws IOException {
+    TestCluster cluster = new TestCluster(temp.resolve(name), engine);
+    Duration day = Duration.ofDays(1);
+    cluster.archiveTo(new ArchiveOptions(archive, day, Duration.ofSeconds(1), day));
+    cluster.reserve("n1");
+    return cluster;
+  }
+
+  private static long startAndPut(TestCluster cluster) throws Exception {
+    cluster.start("n1");
+    cluster.awaitReady();
+    return put(cluster.node("n1"), "key", "value");
+  }
+
+  private SeriesSummary awaitChosen(long revision) {
+    List<SeriesSummary> found = new ArrayList<>();
+    Await.until(
+        "a restore would reach revision " + revision,
+        () -> {
+          try {
+            ArchiveChoice.in(Location.of(archive))
+                .choose(RestorePoint.NEWEST)
+                .filter(end -> end.logEnd().getRevision() == revision)
+                .ifPresent(found::add);
+            return !found.isEmpty();
+          } catch (IOException notYet) {
+            return false;
+          }
+        });
+    return found.getFirst();
+  }
+
+  private static void awaitAlarm(TestCluster cluster, boolean raised) {
+    Await.until(
+        "the alarm is " + raised,
+        () -> {
+          List<Boolean> changes = cluster.figures("n1").archiveFailures();
+          return !changes.isEmpty() && changes.getLast() == raised;
+        });
+  }
+
+  private static void restore(
+      TestCluster cluster, String engine, SeriesSummary from, RestorePoint point) throws Exception {
+    var options = new EngineOptions(Nodes.provider(engine), Map.of());
+    new MemberRestore("n1", cluster.data("n1"), options, cluster.founding())
+        .run(from.series(), point, 1000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"memory", "rocksdb"})
+  void aRestoreAndAForcedClusterRecordTheirDescent(String engine) throws Exception {
+    try (TestCluster cluster = cluster("cluster", engine)) {
+      SeriesSummary first = awaitChosen(startAndPut(cluster));
+      awaitChosen(put(cluster.node("n1"), "key", "mistake"));
+      cluster.stop("n1");
+      FileTrees.delete(cluster.data("n1"));
+      restore(cluster, engine, first, RestorePoint.atRevision(first.revision()));
+      SeriesSummary second = awaitChosen(startAndPut(cluster));
+      assertNotEquals(first.origin().getDescent().getId(), second.origin().getDescent().getId());
+      cluster.stop("n1");
+      cluster.startForced("n1");
+      cluster.awaitReady();
+      SeriesSummary third = awaitChosen(put(cluster.node("n1"), "key", "forced"));
+      assertEquals(
+          List.of(asAncestor(second), asAncestor(first)),
+          third.origin().getDescent().getAncestorsList());
+    }
+  }
+
+  private static Ancestor asAncestor(SeriesSummary one) {
+    return Ancestor.newBuilder()
+        .setClusterId(one.series().clusterId())
+        .setId(one.origin().getDescent().getId())
+        .setRevision(one.revision())
+        .build();
+  }
+
+  @Test
+  void aDrillIsReportedWhileItRunsAndThenPassedOver() throws Exception {
+    try (TestCluster production = cluster("production", "memory")) {
+      SeriesSummary own = awaitChosen(startAndPut(production));
+      try (TestCluster drill = cluster("drill", "memory")) {
+        restore(drill, "memory", own, RestorePoint.NEWEST);
+        startAndPut(drill);
+        awaitAlarm(production, true);
+        awaitAlarm(drill, true);
+      }
+      assertEquals(own.series(), awaitChosen(put(production.node("n1"), "key", "later")).series());
+      awaitAlarm(production, false);
+    }
+  }
+
+  @Test
+  void anEmptyStartWithTheSameIdIsReportedUntilTheLostSeriesIsMoved() throws Exception {
+    try (TestCluster cluster = cluster("cluster", "memory")) {
+      SeriesSummary lost = awaitChosen(startAndPut(cluster));
+      cluster.stop("n1");
+      FileTrees.delete(cluster.data("n1"));
+      cluster.start("n1");
+      awaitAlarm(cluster, true);
+      assertEquals(lost.series(), awaitChosen(lost.revision()).series());
+      Files.move(archive.resolve(lost.series().name()), temp.resolve("moved"));
+      awaitAlarm(cluster, false);
+      SeriesSummary empty = awaitChosen(1);
+      assertEquals(lost.series().clusterId(), empty.series().clusterId());
+      assertNotEquals(lost.origin().getDescent().getId(), empty.origin().getDescent().getId());
+    }
+  }
+
+  @Test
+  void anEmptiedArchiveIsReportedAndGetsANewSnapshot() throws Exception {
+    try (TestCluster cluster = cluster("cluster", "memory")) {
+      SeriesSummary before = awaitChosen(startAndPut(cluster));
+      Files.move(archive.resolve(before.series().name()), temp.resolve("lost"));
+      SeriesSummary after = awaitChosen(put(cluster.node("n1"), "key", "later"));
+      assertEquals(before.origin().getDescent(), after.origin().getDescent());
+      awaitAlarm(cluster, false);
+    }
+  }
+}

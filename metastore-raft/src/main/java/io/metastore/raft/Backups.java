@@ -85,6 +85,12 @@ record Backups(List<BackupPlan> plans) {
 
   /** A store that differs from those of other members must not become a snapshot. */
   private static CompletableFuture<?> current(RaftNode node, Duration timeout) {
+    try (PublishedView view = node.views.acquire()) {
+      if (MemberTable.list(view.view()).isEmpty()) {
+        // The cluster is not founded yet, so a snapshot would belong to no history.
+        return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NO_LEADER));
+      }
+    }
     return node.views.isDistrusted()
         ? CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.CORRUPT))
         : node.cluster()

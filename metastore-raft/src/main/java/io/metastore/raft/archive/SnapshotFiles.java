@@ -65,8 +65,7 @@ public final class SnapshotFiles implements SnapshotLayout {
   private boolean isOwn(BackupHeader snapshot) {
     Descent own = member.descent().get();
     long id = snapshot.getDescent().getId();
-    boolean beforeFirstEntry =
-        id == 0 && snapshot.getRevision() == Math.max(1, own.getFirstRevision());
+    boolean beforeFirstEntry = id == 0 && snapshot.getRevision() == own.getFirstRevision();
     if (snapshot.getClusterId() == member.clusterId() && (id == own.getId() || beforeFirstEntry)) {
       return true;
     }

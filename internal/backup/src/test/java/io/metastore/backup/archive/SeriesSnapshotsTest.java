@@ -148,6 +148,20 @@ final class SeriesSnapshotsTest {
   }
 
   @Test
+  void uploadsOfAnotherMemberSurviveAWrongClockOrFailLoudly() throws IOException {
+    sent(1, "a");
+    try (var log = series.folder().resolve(SeriesFiles.piece(2, 3, 9)).write();
+        var list = series.folder().resolve(SeriesFiles.snapshot(2, 2, 9)).write()) {
+      sent(1_000_000, "b");
+      sent(2_000_000, "c");
+      assertEquals(0, SeriesRetention.removeOld(Location.of(archive), series, Duration.ofDays(7)));
+      log.complete();
+      assertThrows(IOException.class, list::complete);
+    }
+    assertEquals(List.of("a"), unpacked(BackupFile.open(snapshot(0))));
+  }
+
+  @Test
   void aDamagedFileIsReportedAndSentAgain() throws IOException {
     sent(1, "aaa", "bbb");
     Files.writeString(shared().get("aaa"), "aXa");

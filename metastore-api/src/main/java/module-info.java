@@ -35,7 +35,9 @@ module io.metastore.api {
       io.metastore.embedded,
       io.metastore.junit,
       io.metastore.protocol,
-      io.metastore.raft;
+      io.metastore.raft,
+      io.metastore.spring,
+      io.metastore.vertx;
   exports io.metastore.api.memory to
       io.metastore.app,
       io.metastore.backup,

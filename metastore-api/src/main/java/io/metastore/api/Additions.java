@@ -111,7 +111,7 @@ final class Additions {
   private void handOver(SharedCounter counter, BlockingQueue<Addition> queue) {
     try {
       if (!retire(counter)) {
-        Background.start("counter", () -> serve(counter, queue));
+        Background.startRestarting("counter", () -> serve(counter, queue));
       }
     } catch (OutOfMemoryError noThread) {
       busy.remove(counter.identity());

@@ -1,5 +1,6 @@
 package io.metastore.api;
 
+import io.metastore.api.host.TaskErrors;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -12,6 +13,10 @@ final class Background {
 
   private static final Map<String, Semaphore> PLATFORM_THREADS = new ConcurrentHashMap<>();
 
+  static {
+    TaskErrors.load();
+  }
+
   private Background() {}
 
   /**
@@ -20,6 +25,11 @@ final class Background {
    */
   static Thread start(String kind, Runnable task) {
     return prepare(kind, task).get();
+  }
+
+  /** Starts a task whose body starts again after an unchecked failure. */
+  static Thread startRestarting(String kind, Runnable body) {
+    return start(kind, TaskErrors.restarting(body));
   }
 
   /** Returns a {@link #start} for later. The thread inherits from the caller of this method. */

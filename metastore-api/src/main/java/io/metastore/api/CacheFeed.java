@@ -129,34 +129,28 @@ final class CacheFeed {
 
   /** Follows the store until the cache or the store is closed. */
   void run() {
-    try {
-      while (!stopped) {
-        try {
-          if (mustList) {
-            list(probed);
-          }
-          follow();
-        } catch (MetastoreException e) {
-          if (!stopped) {
-            recover(e);
-          }
-        } catch (RuntimeException | Error e) {
-          // Such as a lack of memory. A revision may be applied in part, so the cache lists again.
-          if (!warned) {
-            LOG.log(
-                Level.ERROR, "the cache of " + keys + " has failed, and reads all keys again", e);
-          }
-          mustList = true;
-          confirmedNanos = System.nanoTime() - stalenessNanos;
-          recover(
-              Causes.with(
-                  new UnavailableException(ErrorCode.OTHER, "failed unexpectedly: " + e), e));
+    while (!stopped) {
+      try {
+        if (mustList) {
+          list(probed);
         }
+        follow();
+      } catch (MetastoreException e) {
+        if (!stopped) {
+          recover(e);
+        }
+      } catch (RuntimeException | Error e) {
+        // Such as a lack of memory. A revision may be applied in part, so the cache lists again.
+        mustList = true;
+        confirmedNanos = System.nanoTime() - stalenessNanos;
+        if (!warned) {
+          LOG.log(Level.ERROR, "the cache of " + keys + " has failed, and reads all keys again", e);
+        }
+        recover(
+            Causes.with(new UnavailableException(ErrorCode.OTHER, "failed unexpectedly: " + e), e));
       }
-    } finally {
-      stopped = true;
-      listeners.contact(false);
     }
+    listeners.contact(false);
   }
 
   private void recover(MetastoreException cause) {

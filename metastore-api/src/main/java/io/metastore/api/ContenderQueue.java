@@ -5,6 +5,7 @@ import io.metastore.api.Range.SortBy;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.host.TaskErrors;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -173,6 +174,10 @@ final class ContenderQueue {
     try {
       front = advance(contender);
     } catch (RuntimeException | Error e) {
+      if (e instanceof OutOfMemoryError) {
+        // A place that stayed would be renewed, and block the queue for ever.
+        TaskErrors.awaitRoom();
+      }
       try {
         contender.leave(false);
       } catch (MetastoreException refused) {

@@ -1,11 +1,13 @@
 package io.metastore.api;
 
 import io.metastore.api.Additions.Addition;
+import io.metastore.api.host.TaskErrors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * Writes the queued additions to one counter, in batches.
@@ -39,11 +41,18 @@ final class CounterWriter {
   void writeUntilIdle() {
     try {
       while (true) {
+        List<Addition> batch = new ArrayList<>(1);
+        Consumer<Throwable> failAll = failure -> fail(batch, failure);
         Addition first = queue.poll(IDLE_MILLIS, TimeUnit.MILLISECONDS);
         if (first == null) {
           return;
         }
-        write(new ArrayList<>(List.of(first)));
+        batch.add(first);
+        try {
+          write(batch);
+        } catch (Error e) {
+          TaskErrors.handle(e, failAll);
+        }
       }
     } catch (InterruptedException e) {
       // The interrupt is dropped: callers wait for this thread, which ends when none is left.

@@ -1,6 +1,7 @@
 package io.metastore.api;
 
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.host.TaskErrors;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -69,7 +70,7 @@ public final class InstanceRegistry {
    * @param furtherKeys gets each new lease of the instance, and puts the further keys on it. It
    *     runs before the instance's own key is written, and before the former lease is closed. The
    *     first call is on the calling thread, later calls are on the registration's thread. If a
-   *     later call throws a {@link MetastoreException}, it is repeated with another lease
+   *     later call throws, it is repeated with another lease
    */
   public Registration register(String id, String value, Consumer<Lease> furtherKeys) {
     Put put = put(id, value);
@@ -135,7 +136,17 @@ public final class InstanceRegistry {
       this.ttl = ttl;
       this.furtherKeys = furtherKeys;
       entry = first;
-      thread = Background.start("registration", this::keep);
+      Runnable keeping = TaskErrors.restarting(this::keep);
+      thread =
+          Background.start(
+              "registration",
+              () -> {
+                try {
+                  keeping.run();
+                } finally {
+                  stopped.complete(null);
+                }
+              });
     }
 
     private static Entry enter(
@@ -147,7 +158,10 @@ public final class InstanceRegistry {
         long created = result.range(1).first().orElseThrow().createRevision();
         Place place = new Place(put.key(), created, lease);
         return new Entry(lease, Tenure.begin(store, place, result.revision()));
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
+        if (e instanceof OutOfMemoryError) {
+          TaskErrors.awaitRoom();
+        }
         Background.despiteInterrupt(lease::close);
         throw e;
       }
@@ -162,8 +176,6 @@ public final class InstanceRegistry {
       } catch (InterruptedException e) {
         // The registration is being closed.
         Thread.currentThread().interrupt();
-      } finally {
-        stopped.complete(null);
       }
     }
 

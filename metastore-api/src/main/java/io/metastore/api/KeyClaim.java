@@ -3,6 +3,7 @@ package io.metastore.api;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
+import io.metastore.api.host.TaskErrors;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -177,12 +178,13 @@ final class KeyClaim {
   }
 
   private void removeLater(Lease lease, Runnable removal) {
+    Runnable removing = TaskErrors.restarting(() -> repeat(lease, removal));
     locked(() -> enter(State.REMOVING_LATER));
     Background.start(
         "departure",
         () -> {
           try {
-            repeat(lease, removal);
+            removing.run();
           } finally {
             locked(this::exit);
           }

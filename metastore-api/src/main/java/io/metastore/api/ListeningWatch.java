@@ -3,12 +3,14 @@ package io.metastore.api;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
+import io.metastore.api.host.TaskErrors;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,8 @@ public final class ListeningWatch implements AutoCloseable {
   private final Watch watch;
   private final Keys keys;
   private final WatchListener listener;
+  private final Consumer<Throwable> failed = this::fail;
+  private final Consumer<Throwable> listenerFailed = this::warnOfListener;
   private final CountDownLatch ended = new CountDownLatch(1);
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -43,6 +47,8 @@ public final class ListeningWatch implements AutoCloseable {
   private volatile boolean keepsThread;
   // The fields below are written by the watch's present thread, or before that starts.
   private long reconnections;
+  // Taken from the watch, and not yet passed to the listener.
+  private @Nullable WatchEvent taken;
   // Has the class loader and the inheritable values of the creator, not those of whoever wakes it.
   private volatile Supplier<Thread> nextThread = prepareThread();
   private volatile long revision;
@@ -99,17 +105,28 @@ public final class ListeningWatch implements AutoCloseable {
   }
 
   private void run() {
-    nextThread = prepareThread();
-    try {
-      deliver().ifPresent(this::end);
-    } catch (RuntimeException | Error e) {
-      end(
-          new WatchOutcome.Failed(
-              e instanceof MetastoreException failure
-                  ? failure
-                  : Causes.with(
-                      new UnavailableException(ErrorCode.OTHER, "failed unexpectedly: " + e), e)));
+    while (true) {
+      try {
+        nextThread = prepareThread();
+        deliver().ifPresent(this::end);
+        return;
+      } catch (OutOfMemoryError e) {
+        TaskErrors.awaitRoom();
+      } catch (RuntimeException | Error e) {
+        TaskErrors.handle(e, failed);
+        return;
+      }
     }
+  }
+
+  private void fail(Throwable cause) {
+    end(
+        new WatchOutcome.Failed(
+            cause instanceof MetastoreException failure
+                ? failure
+                : Causes.with(
+                    new UnavailableException(ErrorCode.OTHER, "failed unexpectedly: " + cause),
+                    cause)));
   }
 
   /** Returns the reason of the watch's end; empty if the watch is only quiet. */
@@ -117,13 +134,18 @@ public final class ListeningWatch implements AutoCloseable {
     int idlePolls = 0;
     while (idlePolls < IDLE_POLLS_MAX || !retire()) {
       woken = false;
-      Optional<WatchEvent> event = poll();
-      idlePolls = event.isPresent() ? 0 : idlePolls + 1;
-      if (watch.reconnections() != reconnections) {
-        reconnections = watch.reconnections();
+      WatchEvent event = taken == null ? poll().orElse(null) : taken;
+      taken = event;
+      idlePolls = event != null ? 0 : idlePolls + 1;
+      long reconnected = watch.reconnections();
+      if (reconnected != reconnections) {
         call(listener::reconnected);
+        reconnections = reconnected;
       }
-      event.ifPresent(change -> call(() -> listener.changed(change)));
+      if (event != null) {
+        call(() -> listener.changed(event));
+        taken = null;
+      }
       revision = watch.revision();
       Optional<WatchOutcome> reason = watch.outcome();
       if (reason.isPresent()) {
@@ -168,8 +190,12 @@ public final class ListeningWatch implements AutoCloseable {
       call.run();
     } catch (Exception | Error e) {
       // Checked exceptions too: listeners in other languages throw them.
-      LOG.log(Level.WARNING, "the listener of the watch of " + keys + " has failed", e);
+      TaskErrors.handle(e, listenerFailed);
     }
+  }
+
+  private void warnOfListener(Throwable failure) {
+    LOG.log(Level.WARNING, "the listener of the watch of " + keys + " has failed", failure);
   }
 
   /**

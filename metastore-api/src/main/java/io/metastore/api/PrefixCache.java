@@ -103,7 +103,7 @@ public final class PrefixCache implements AutoCloseable {
     long stalenessNanos = Arguments.limited(staleness, "staleness").toNanos();
     feed = new CacheFeed(store, keys, stalenessNanos, contents, listeners);
     feed.begin();
-    thread = Background.start("cache", feed::run);
+    thread = Background.startRestarting("cache", feed::run);
   }
 
   /** Returns the entry of a whole key, prefix included; empty if the cache has none. */

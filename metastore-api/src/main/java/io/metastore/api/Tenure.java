@@ -64,7 +64,7 @@ final class Tenure {
     lock.lock();
     try {
       if (isHeld()) {
-        threads.add(Background.start("holder-key", () -> awaitDeletion(seen)));
+        threads.add(Background.startRestarting("holder-key", () -> awaitDeletion(seen)));
       }
     } catch (OutOfMemoryError noThread) {
       // Nothing would report a deletion.
@@ -123,7 +123,7 @@ final class Tenure {
   /** Starts the thread that waits for the lease, once. The lock must be held. */
   private void observeLease() {
     if (!awaitsLease) {
-      threads.add(Background.start("holder-lease", this::awaitLeaseEnd));
+      threads.add(Background.startRestarting("holder-lease", this::awaitLeaseEnd));
       awaitsLease = true;
     }
   }
@@ -131,17 +131,20 @@ final class Tenure {
   private void end(State last) {
     lock.lock();
     try {
-      if (state != State.HELD) {
-        return;
+      if (state == State.HELD) {
+        state = last;
       }
-      state = last;
-      unwatched.complete(null);
+      // Also after the end: an Error may have kept an earlier call from these steps.
       ended.signalAll();
-      threads.forEach(Thread::interrupt);
-      if (last == State.LOST) {
-        listeners.forEach(Tenure::tell);
+      while (state == State.LOST && !listeners.isEmpty()) {
+        tell(listeners.getFirst());
+        listeners.removeFirst();
       }
       listeners.clear();
+      unwatched.complete(null);
+      while (!threads.isEmpty()) {
+        threads.removeLast().interrupt();
+      }
     } finally {
       lock.unlock();
     }
@@ -200,5 +203,6 @@ final class Tenure {
         }
       }
     } while (isHeld() && backoff.pause());
+    end(State.LOST);
   }
 }

@@ -1,5 +1,6 @@
 package io.metastore.raft;
 
+import io.metastore.api.host.TaskErrors;
 import io.metastore.core.task.Carriers;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -168,6 +170,9 @@ final class Lifecycle {
     }
     stopRequested.join();
     try {
+      if (outcome.isCompletedExceptionally()) {
+        TaskErrors.awaitRoom();
+      }
       if (autopilot != null) {
         // The leadership ends here, before the planned steps.
         if (!outcome.isDone()) {
@@ -224,6 +229,11 @@ final class Lifecycle {
   /** Returns true if the member has stopped for a reason that another start may remove. */
   boolean restarts() {
     return restarts;
+  }
+
+  /** Returns the outcome itself, for a wait that needs no further thread. */
+  Future<Void> outcome() {
+    return outcome;
   }
 
   boolean isClosing() {

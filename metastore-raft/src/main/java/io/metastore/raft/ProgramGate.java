@@ -9,6 +9,7 @@ import io.metastore.raft.lifecycle.LocalStore;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -92,6 +93,16 @@ public final class ProgramGate {
         }
       }
     }
+  }
+
+  /** Returns what {@link Node#terminated} does, but a full heap cannot lose its completion. */
+  public Future<Void> outcome() {
+    return node.lifecycle.outcome();
+  }
+
+  /** Stops the member because of a failure. Does not wait. */
+  public void fail(Throwable cause) {
+    node.lifecycle.fail(cause);
   }
 
   /** Returns true if the member has stopped in order to be started again. */

@@ -48,7 +48,7 @@ final class Readers implements AutoCloseable {
     lists = new ThreadPool(member + "/list", THREADS, WAITING_MAX);
     // A platform thread too, because a hash scans the whole store.
     hashes = new ThreadPool(member + "/hash", 1, WAITING_MAX);
-    replyTasks = TaskScope.open(member);
+    replyTasks = TaskScope.openIndependent(member);
     replies = new LargeReplies(lists, this::forkReply, LargeReplies.Limits.of(memory));
     long records = memory.bytes() / DISK_SHARE / options.tuning().limits().requestBytesMax();
     int threads = Math.clamp(records, DISK_THREADS_MIN, DISK_THREADS_MAX);

@@ -12,11 +12,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.core.task.Failures;
 import io.metastore.core.tls.TlsException;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -44,7 +40,7 @@ final class ClusterConnection implements AutoCloseable {
   private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
 
-  private final EventLoopGroup loop;
+  private final ConnectionLoop loop;
   private final CallOptions callOptions = CallOptions.DEFAULT.withExecutor(this::execute);
   private final boolean alternatives;
   private final List<ManagedChannel> channels = new CopyOnWriteArrayList<>();
@@ -60,20 +56,19 @@ final class ClusterConnection implements AutoCloseable {
   private volatile boolean closed;
 
   ClusterConnection(ConnectOptions options) {
-    this(RemoteSetup.of(options));
+    this(RemoteSetup.of(options), null);
   }
 
-  ClusterConnection(RemoteSetup setup) {
+  /** Opens a connection, which goes on with the members that a former one has found. */
+  ClusterConnection(RemoteSetup setup, @Nullable ClusterConnection former) {
     ConnectOptions options = setup.options();
     tls = options.endpoints().getFirst().getScheme().equals("https") ? open(options.tls()) : null;
     // One thread is enough: it only moves messages, and callers wait on their own threads.
-    loop =
-        new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("metastore-client", true), NioIoHandler.newFactory());
+    loop = new ConnectionLoop();
     Duration timeout = options.requestTimeout();
     session = UserSource.of(setup).map(user -> new Session(this, user, timeout)).orElse(null);
     alternatives = options.endpoints().size() > 1 || options.followsMembers();
-    endpoints = new EndpointList(this, options);
+    endpoints = new EndpointList(this, options, former == null ? null : former.endpoints);
     failover = new EndpointFailover(this, endpoints, timeout);
     if (options.followsMembers()) {
       // The given endpoints may be gone by the time of the first call.
@@ -92,6 +87,7 @@ final class ClusterConnection implements AutoCloseable {
             .channelType(NioSocketChannel.class)
             .eventLoopGroup(loop)
             .directExecutor()
+            .intercept(loop)
             // A server knows by this name that the client resumes a watch that the server ends.
             .userAgent("metastore-java")
             .intercept(tls == null ? List.of(new MissingTls(this::execute)) : List.of())
@@ -175,6 +171,10 @@ final class ClusterConnection implements AutoCloseable {
     return endpoints.first().channel();
   }
 
+  ConnectionLoop loop() {
+    return loop;
+  }
+
   boolean isClosed() {
     return closed;
   }
@@ -185,7 +185,8 @@ final class ClusterConnection implements AutoCloseable {
       return Optional.empty();
     }
     try {
-      return Optional.of(loop.schedule(task, wait.toMillis(), TimeUnit.MILLISECONDS));
+      return Optional.of(
+          loop.schedule(() -> loop.runNoting(task), wait.toMillis(), TimeUnit.MILLISECONDS));
     } catch (RejectedExecutionException e) {
       // The connection was closed meanwhile.
       return Optional.empty();

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,12 +41,13 @@ final class EndpointList {
   private final Set<EndpointChannel> advertised = new HashSet<>();
   private volatile List<EndpointChannel> order;
   // Id with which a given endpoint has answered last.
-  private long clusterId;
+  private volatile long clusterId;
   // Kinds of members to which the given URLs have led.
-  private boolean givenReplica;
-  private boolean givenVoter;
+  private volatile boolean givenReplica;
+  private volatile boolean givenVoter;
 
-  EndpointList(ClusterConnection connection, ConnectOptions options) {
+  EndpointList(
+      ClusterConnection connection, ConnectOptions options, @Nullable EndpointList former) {
     this.connection = connection;
     this.options = options;
     List<URI> urls = new ArrayList<>(options.endpoints());
@@ -54,11 +56,35 @@ final class EndpointList {
       urls.add(urls.getFirst());
     }
     Collections.shuffle(urls);
+    List<EndpointChannel> known =
+        former != null && options.followsMembers() ? takeOver(former) : List.of();
     order =
-        urls.stream()
-            .map(url -> new EndpointChannel(url, connection.channelTo(url), true))
-            .toList();
+        known.isEmpty()
+            ? urls.stream()
+                .map(url -> new EndpointChannel(url, connection.channelTo(url), true))
+                .toList()
+            : known;
     first = order.getFirst();
+  }
+
+  /** Returns new channels to the endpoints of another list, because the given ones may be gone. */
+  private List<EndpointChannel> takeOver(EndpointList former) {
+    clusterId = former.clusterId;
+    givenReplica = former.givenReplica;
+    givenVoter = former.givenVoter;
+    List<EndpointChannel> copies = new ArrayList<>();
+    for (EndpointChannel old : former.order) {
+      if (old.isGiven() || old.isTrusted()) {
+        EndpointChannel copy =
+            new EndpointChannel(old.url(), connection.channelTo(old.url()), old.isGiven());
+        copy.trust(true);
+        if (!copy.isGiven()) {
+          advertised.add(copy);
+        }
+        copies.add(copy);
+      }
+    }
+    return List.copyOf(copies);
   }
 
   /** Returns the endpoint that was the first one at the start. */

@@ -3,6 +3,7 @@ package io.metastore.client;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.metastore.api.ConnectOptions;
 import io.metastore.api.LeaderChange;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
@@ -48,7 +49,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Administration of remote servers. Thread-safe. */
-record GrpcAdminPort(ClusterConnection connection, MemberCalls direct) implements AdminPort {
+record GrpcAdminPort(ConnectionGuard guard, ConnectOptions options) implements AdminPort {
   private static final MethodDescriptor<MemberAddRequest, MemberAddResponse> MEMBER_ADD =
       EtcdMethods.unary(
           "Cluster/MemberAdd",
@@ -86,9 +87,13 @@ record GrpcAdminPort(ClusterConnection connection, MemberCalls direct) implement
           MoveLeaderRequest.getDefaultInstance(),
           MoveLeaderResponse.getDefaultInstance());
 
+  private MemberCalls direct() {
+    return new MemberCalls(guard.connection(), options);
+  }
+
   private <Q, R> CompletableFuture<R> send(
       MethodDescriptor<Q, R> method, Q request, Duration timeout) {
-    return RetryingCall.send(connection, method, request, timeout, Integer.MAX_VALUE);
+    return RetryingCall.send(guard.connection(), method, request, timeout, Integer.MAX_VALUE);
   }
 
   @Override
@@ -174,7 +179,8 @@ record GrpcAdminPort(ClusterConnection connection, MemberCalls direct) implement
     return switch (command.getChangeCase()) {
       case ENABLE ->
           auth("AuthEnable", command.getEnable(), timeout)
-              .thenRun(() -> connection.session().ifPresent(Session::authenticationEnabled));
+              .thenRun(
+                  () -> guard.connection().session().ifPresent(Session::authenticationEnabled));
       case DISABLE -> auth("AuthDisable", command.getDisable(), timeout);
       case USER_ADD -> auth("UserAdd", command.getUserAdd(), timeout);
       case USER_DELETE -> auth("UserDelete", command.getUserDelete(), timeout);
@@ -215,24 +221,24 @@ record GrpcAdminPort(ClusterConnection connection, MemberCalls direct) implement
 
   @Override
   public CompletableFuture<StatusResponse> statusAt(URI endpoint, Duration timeout) {
-    return CompletableFuture.completedFuture(direct.status(endpoint, timeout));
+    return CompletableFuture.completedFuture(direct().status(endpoint, timeout));
   }
 
   @Override
   public CompletableFuture<StatusResponse> statusOf(Member member, Duration timeout) {
-    return CompletableFuture.completedFuture(direct.find(member, timeout).status());
+    return CompletableFuture.completedFuture(direct().find(member, timeout).status());
   }
 
   @Override
   public CompletableFuture<?> moveLeader(
       Member leader, MoveLeaderRequest request, Duration timeout) {
     return CompletableFuture.completedFuture(
-        direct.call(direct.find(leader, timeout).endpoint(), MOVE_LEADER, request, timeout));
+        direct().call(direct().find(leader, timeout).endpoint(), MOVE_LEADER, request, timeout));
   }
 
   @Override
   public void writeSnapshot(OutputStream out, Duration timeout) throws IOException {
-    direct.writeSnapshot(out, timeout);
+    direct().writeSnapshot(out, timeout);
   }
 
   @Override

@@ -41,22 +41,27 @@ import java.util.stream.Stream;
 
 /** Port of the typed API to remote servers. Thread-safe. */
 final class GrpcPort implements StorePort, AutoCloseable {
-  private final ClusterConnection connection;
+  private final ConnectionGuard guard;
   private final AdminPort admin;
 
   GrpcPort(RemoteSetup setup) {
-    connection = new ClusterConnection(setup);
-    admin = new GrpcAdminPort(connection, new MemberCalls(connection, setup.options()));
+    guard = new ConnectionGuard(setup);
+    admin = new GrpcAdminPort(guard, setup.options());
+  }
+
+  /** See {@link ConnectionGuard#failure}. */
+  CompletableFuture<Void> failure() {
+    return guard.failure();
   }
 
   /** Returns the URLs of the present endpoints. */
   List<URI> endpoints() {
-    return connection.urls();
+    return guard.connection().urls();
   }
 
   private <Q, R> CompletableFuture<R> send(
       MethodDescriptor<Q, R> method, Q request, Duration timeout) {
-    return RetryingCall.send(connection, method, request, timeout, Integer.MAX_VALUE);
+    return RetryingCall.send(guard.connection(), method, request, timeout, Integer.MAX_VALUE);
   }
 
   @Override
@@ -68,7 +73,7 @@ final class GrpcPort implements StorePort, AutoCloseable {
   public RangePieces rangeStream(RangeRequest request, Duration timeout) {
     return new PagedKeys(
         (page, answerBytesMax) ->
-            RetryingCall.send(connection, EtcdMethods.RANGE, page, timeout, answerBytesMax),
+            RetryingCall.send(guard.connection(), EtcdMethods.RANGE, page, timeout, answerBytesMax),
         request);
   }
 
@@ -151,12 +156,12 @@ final class GrpcPort implements StorePort, AutoCloseable {
 
   @Override
   public WatchFeed watch(WatchSink receiver) {
-    return new RemoteWatch(connection, receiver);
+    return new MovableWatch(guard, receiver);
   }
 
   @Override
   public void close() {
-    connection.close();
+    guard.close();
   }
 
   @Override

@@ -5,7 +5,6 @@ import io.metastore.api.Metastore;
 import io.metastore.api.RemoteProvider;
 import io.metastore.api.RemoteSetup;
 import io.metastore.protocol.typed.TypedMetastore;
-import java.util.concurrent.CompletableFuture;
 
 /** Provider of stores on remote servers, over gRPC. */
 public final class GrpcProvider implements RemoteProvider {
@@ -21,11 +20,6 @@ public final class GrpcProvider implements RemoteProvider {
   public Metastore connectWith(RemoteSetup setup) {
     GrpcPort port = new GrpcPort(setup);
     return new TypedMetastore(
-        port,
-        setup.options().requestTimeout(),
-        port::endpoints,
-        // Never completes: a remote store has no final failure, as its servers may come back.
-        new CompletableFuture<>(),
-        port::close);
+        port, setup.options().requestTimeout(), port::endpoints, port.failure(), port::close);
   }
 }

@@ -106,9 +106,22 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
     connection.execute(() -> Optional.ofNullable(stream).ifPresent(action));
   }
 
+  /** Creates the watch at the position of one whose connection has failed. */
+  void resume(WatchCreateRequest request, WatchPosition from) {
+    connection.execute(
+        () -> {
+          broken = from.startRevision() > 0;
+          begin(request, from);
+        });
+  }
+
   private void begin(WatchCreateRequest request) {
+    begin(request, new WatchPosition(request.getStartRevision()));
+  }
+
+  private void begin(WatchCreateRequest request, WatchPosition from) {
     create = request;
-    position = new WatchPosition(request.getStartRevision());
+    position = from;
     failover.add(this);
     open();
   }

@@ -22,6 +22,12 @@ final class WatchPosition {
     this.startRevision = startRevision;
   }
 
+  WatchPosition copy() {
+    WatchPosition copy = new WatchPosition(startRevision);
+    copy.newest = newest;
+    return copy;
+  }
+
   long startRevision() {
     return startRevision;
   }

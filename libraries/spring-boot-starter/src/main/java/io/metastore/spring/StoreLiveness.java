@@ -1,6 +1,7 @@
 package io.metastore.spring;
 
 import io.metastore.api.Metastore;
+import io.metastore.api.host.TaskErrors;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
@@ -22,7 +23,10 @@ final class StoreLiveness implements ApplicationListener<ApplicationReadyEvent> 
     StoreLiveness liveness = new StoreLiveness(store, context);
     context.addApplicationListener(liveness);
     // A platform thread needs no carrier of the application. It ends with the store.
-    Thread.ofPlatform().daemon().name("metastore-liveness").start(liveness::awaitEnd);
+    Thread.ofPlatform()
+        .daemon()
+        .name("metastore-liveness")
+        .start(TaskErrors.restarting(liveness::awaitEnd));
   }
 
   private void awaitEnd() {

@@ -9,6 +9,7 @@ import io.metastore.api.Txn;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnknownOutcomeException;
+import io.metastore.api.host.TaskErrors;
 import io.vertx.core.Completable;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -51,6 +52,8 @@ final class NodeKeys implements AutoCloseable {
   // Held during each write, so that none uses a former lease or overtakes another.
   private final ReentrantLock writing = new ReentrantLock();
   private final Thread writer;
+  // The changes that the writer has taken. They outlast its failure.
+  private final List<Change> taken = new ArrayList<>(BATCH_MAX);
   // Guarded by writing.
   private long lease;
   // Written before the writer empties the queue. A caller reads it after it has added a change.
@@ -59,7 +62,11 @@ final class NodeKeys implements AutoCloseable {
   NodeKeys(Metastore store) {
     this.store = store;
     // A platform thread needs no carrier, for which the program's virtual threads compete.
-    writer = Thread.ofPlatform().daemon().name("metastore-vertx-keys").unstarted(this::run);
+    writer =
+        Thread.ofPlatform()
+            .daemon()
+            .name("metastore-vertx-keys")
+            .unstarted(TaskErrors.restarting(this::run));
   }
 
   /** Starts to write changes. The keys must have a lease. */
@@ -108,22 +115,24 @@ final class NodeKeys implements AutoCloseable {
   private void run() {
     try {
       while (!closed) {
-        List<Change> batch = new ArrayList<>(List.of(changes.take()));
-        changes.drainTo(batch, BATCH_MAX - 1);
-        if (!attempt(batch)) {
+        if (taken.isEmpty()) {
+          taken.add(changes.take());
+          changes.drainTo(taken, BATCH_MAX - 1);
+        }
+        if (!attempt(taken)) {
           LockSupport.parkNanos(RETRY_PAUSE.toNanos());
         }
       }
     } catch (InterruptedException e) {
       // The node is leaving.
       Thread.currentThread().interrupt();
-    } finally {
-      closed = true;
-      failWaiting();
     }
+    closed = true;
+    changes.addAll(taken);
+    failWaiting();
   }
 
-  /** Writes a batch and tells its callers. Returns false if it must be repeated. */
+  /** Writes and empties a batch, and tells its callers. Returns false if it must be repeated. */
   private boolean attempt(List<Change> batch) {
     Map<String, MetastoreException> refused = new HashMap<>();
     try {
@@ -137,10 +146,13 @@ final class NodeKeys implements AutoCloseable {
       // The later callers too: each of their batches would wait for a timeout of its own.
       changes.drainTo(batch);
       keys(batch).forEach(key -> changes.add(new Change(key, NOBODY)));
-      batch.forEach(change -> change.done().fail(e));
+      while (!batch.isEmpty()) {
+        batch.removeFirst().done().fail(e);
+      }
       return false;
     }
-    for (Change change : batch) {
+    while (!batch.isEmpty()) {
+      Change change = batch.removeFirst();
       MetastoreException refusal = refused.get(change.key());
       if (refusal == null) {
         change.done().succeed();

@@ -8,7 +8,7 @@ import java.util.concurrent.Executor;
 /** Memory and threads that the responses of all unary methods share. Thread-safe. */
 record Deliveries(UnsentReplies unsent, TaskScope transfers) implements AutoCloseable {
   Deliveries(MemoryPool unsent, Executor later) {
-    this(new UnsentReplies(unsent, later), TaskScope.open("large-replies"));
+    this(new UnsentReplies(unsent, later), TaskScope.openIndependent("large-replies"));
   }
 
   /** Ends the running transfers. */

@@ -1,6 +1,7 @@
 package io.metastore.app.port;
 
 import io.grpc.Attributes;
+import io.metastore.api.host.TaskErrors;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
@@ -50,6 +51,17 @@ public final class ClientLoop extends SingleThreadIoEventLoop {
     };
   }
 
+  /** Returns a loop that accepts connections, and also outlasts an Error. */
+  static EventLoopGroup acceptor() {
+    var threads = new DefaultThreadFactory(MultiThreadIoEventLoopGroup.class, Thread.MAX_PRIORITY);
+    return new SingleThreadIoEventLoop(null, threads, NioIoHandler.newFactory()) {
+      @Override
+      protected void run() {
+        TaskErrors.restarting(super::run).run();
+      }
+    };
+  }
+
   /** Returns the handler that belongs next to the socket of a new connection. */
   ChannelHandler newWrites() {
     return busy.new Writes();
@@ -60,6 +72,12 @@ public final class ClientLoop extends SingleThreadIoEventLoop {
    */
   Executor replies(int openCalls) {
     return openCalls <= DIRECT_CALLS_MAX ? Runnable::run : reply -> execute(() -> busy.add(reply));
+  }
+
+  /** Netty would end the loop at an Error, and leave its connections open. */
+  @Override
+  protected void run() {
+    TaskErrors.restarting(super::run).run();
   }
 
   @Override

@@ -8,8 +8,6 @@ import io.metastore.app.http.HttpConnections;
 import io.metastore.app.http.HttpReply;
 import io.metastore.raft.options.StartException;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -75,7 +73,7 @@ public final class ClientPort {
       Room room,
       GrpcConnections clients)
       throws StartException {
-    EventLoopGroup acceptor = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    EventLoopGroup acceptor = ClientLoop.acceptor();
     // One processor is left to the log and the store. A loop that competes for it only splits
     // batches.
     int loops = Math.max(1, Runtime.getRuntime().availableProcessors() - 1);

@@ -154,7 +154,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       throws StartException {
     PrometheusRegistry registry = monitoring.registry();
     Passwords passwords = new Passwords(auth.bcryptCost());
-    TaskScope scope = TaskScope.open("clients");
+    TaskScope scope = TaskScope.openIndependent("clients");
     List<Runnable> undo = new ArrayList<>(List.of(passwords::close, scope::close));
     try {
       ScopeTimer timer = ScopeTimer.start(scope);

@@ -2,7 +2,9 @@ package io.metastore.raft.embedded;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.host.TaskErrors;
 import io.metastore.core.task.TaskScope;
+import io.metastore.core.task.Ticks;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.Node;
 import io.metastore.raft.ProgramGate;
@@ -19,6 +21,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +61,7 @@ final class EmbeddedNode implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNode.class);
 
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
   /** Pause before the first start after a failure. Each further pause is twice as long. */
@@ -85,8 +91,7 @@ final class EmbeddedNode implements AutoCloseable {
     this.options = options;
     this.start = start;
     this.run = first;
-    this.scope =
-        TaskScope.open(options.member().name() + "/embedded", failure::completeExceptionally);
+    this.scope = TaskScope.open(options.member().name() + "/embedded", this::abandon);
   }
 
   /** Starts the first run. */
@@ -131,7 +136,7 @@ final class EmbeddedNode implements AutoCloseable {
     while (!failure.isDone()) {
       long began = System.nanoTime();
       try {
-        run.node().terminated().get();
+        awaitEnd(ProgramGate.of(run.node()));
         run.successor().cancel(false);
         return;
       } catch (ExecutionException e) {
@@ -143,13 +148,46 @@ final class EmbeddedNode implements AutoCloseable {
     }
   }
 
+  /**
+   * Waits for the end of a node, and ends it if the heap is full. Any callback may have been lost
+   * then, so only a new node is sure to work.
+   */
+  private void awaitEnd(ProgramGate node) throws ExecutionException, InterruptedException {
+    Consumer<Throwable> stop = node::fail;
+    while (true) {
+      try {
+        if (hasEnded(node)) {
+          return;
+        }
+        TaskErrors.probeHeap();
+      } catch (Error e) {
+        TaskErrors.handle(e, stop);
+      }
+    }
+  }
+
+  private static boolean hasEnded(ProgramGate node)
+      throws ExecutionException, InterruptedException {
+    try {
+      node.outcome().get(Ticks.untilNext(CHECK_INTERVAL), TimeUnit.NANOSECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      return false;
+    }
+  }
+
+  /** Ends the store, its node and its watches. */
+  private void abandon(Throwable cause) {
+    failure.completeExceptionally(cause);
+    closeEnded();
+  }
+
   /** Replaces the run that has ended, or else ends the store. */
   private void replace(Throwable cause) throws InterruptedException {
     Run ended = run;
     boolean misplaced = isMisplaced(cause);
     if (!misplaced && !ProgramGate.of(ended.node()).restarts()) {
-      failure.completeExceptionally(cause);
-      closeEnded();
+      abandon(cause);
       return;
     }
     closeEnded();
@@ -207,6 +245,7 @@ final class EmbeddedNode implements AutoCloseable {
     Path directory = options.member().dataDirectory();
     while (attempts < ATTEMPTS_MAX) {
       TaskScope.pause(firstPause.toNanos() << attempts++);
+      TaskErrors.awaitRoom();
       try {
         // A start would create an empty store, and the program would go on without its data.
         if (!Node.hasData(directory)) {
@@ -215,7 +254,8 @@ final class EmbeddedNode implements AutoCloseable {
         return start.run();
       } catch (StartException e) {
         last = e;
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
+        TaskErrors.awaitRoom();
         last = new StartException(e.toString(), e);
       }
       log(LogLine.warn(LOG), String.valueOf(last.getMessage()), "member has not started again");

@@ -120,6 +120,8 @@ final class NodeFeed implements WatchFeed, WatchReceiver {
 
   @Override
   public void send(WatchResponse response) {
+    // First, because a response that the sink has not taken must come again.
+    sink.send(response);
     withinRevision = response.getFragment();
     if (response.getEventsCount() > 0) {
       nextRevision = response.getEventsList().getLast().getKv().getModRevision() + 1;
@@ -127,7 +129,16 @@ final class NodeFeed implements WatchFeed, WatchReceiver {
       nextRevision = Math.max(nextRevision, response.getHeader().getRevision() + 1);
     }
     meter.sent(response);
-    sink.send(response);
+  }
+
+  @Override
+  public void aborted() {
+    if (withinRevision) {
+      end(ErrorCode.TIMEOUT_DUE_TO_CONNECTION_LOST);
+    } else {
+      meter.close();
+      attach(node);
+    }
   }
 
   @Override

@@ -139,6 +139,7 @@ public final class RatisServer implements AutoCloseable {
       founders.add(RatisIds.raftPeer(identity.memberId(), address, true));
     }
     identity.founders().forEach((id, at) -> founders.add(RatisIds.raftPeer(id, at, false)));
+    RatisThreads threads = new RatisThreads(groupName(), stateMachine::threadEnded);
     RaftServer server =
         RaftServer.newBuilder()
             .setServerId(peerId)
@@ -159,7 +160,7 @@ public final class RatisServer implements AutoCloseable {
                         stateMachine.applied()::await)))
             .setOption(RaftStorage.StartupOption.RECOVER)
             .setStateMachineRegistry(group -> stateMachine)
-            .setThreadGroup(new RatisThreads(groupName(), stateMachine::threadEnded))
+            .setThreadGroup(threads)
             .build();
     try {
       Running built = new Running(server, server.getDivision(groupId), stateMachine);
@@ -168,6 +169,7 @@ public final class RatisServer implements AutoCloseable {
       server.start();
       stateMachine.follow(built.division());
       PrivateAccess.stopPauseMonitor(server);
+      threads.watchWriter(built.division().getRaftLog());
       ConfigurationChanges.resume(built.division());
     } catch (IOException | RuntimeException | Error e) {
       running = null;

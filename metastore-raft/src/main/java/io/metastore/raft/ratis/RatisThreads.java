@@ -1,6 +1,10 @@
 package io.metastore.raft.ratis;
 
+import io.metastore.api.host.TaskErrors;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.apache.ratis.server.impl.PrivateAccess;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.ExitUtils;
 
 /**
@@ -8,11 +12,11 @@ import org.apache.ratis.util.ExitUtils;
  * without that thread would neither work nor stop.
  */
 final class RatisThreads extends ThreadGroup {
-  private final BiConsumer<Thread, Throwable> ended;
+  private final Consumer<Throwable> ended;
 
   RatisThreads(String name, BiConsumer<Thread, Throwable> ended) {
     super(name);
-    this.ended = ended;
+    this.ended = failure -> ended.accept(Thread.currentThread(), failure);
   }
 
   /** Settings of Ratis for the whole process. The JVM makes them once, when it loads this class. */
@@ -36,8 +40,14 @@ final class RatisThreads extends ThreadGroup {
     ProcessSettings.load();
   }
 
+  /** Also reports the end of a log's writer, which is in no group. */
+  void watchWriter(RaftLog log) {
+    Throwable failure = new IllegalStateException("the writer of the log has failed");
+    PrivateAccess.onWriterFailure(log, () -> TaskErrors.handle(failure, ended));
+  }
+
   @Override
   public void uncaughtException(Thread thread, Throwable failure) {
-    ended.accept(thread, failure);
+    TaskErrors.handle(failure, ended);
   }
 }

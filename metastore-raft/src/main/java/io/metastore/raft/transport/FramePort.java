@@ -42,7 +42,7 @@ final class FramePort implements PeerPort {
       close(ports);
       throw e;
     }
-    FramePort opened = new FramePort(ports, own, callers, TaskScope.open(name));
+    FramePort opened = new FramePort(ports, own, callers, TaskScope.openIndependent(name));
     // A platform thread, so that a busy member still accepts the connections of an election.
     ports.forEach(
         port -> opened.scope.forkPlatformRetrying("accept", () -> opened.acceptLoop(port)));
@@ -125,6 +125,9 @@ final class FramePort implements PeerPort {
     } catch (IOException e) {
       // The thread that reads notices the end, too.
       LOG.debug("answer not sent", e);
+    } catch (RuntimeException | Error e) {
+      socket.close();
+      throw e;
     }
   }
 

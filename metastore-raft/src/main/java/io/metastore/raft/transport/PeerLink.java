@@ -53,7 +53,7 @@ public final class PeerLink implements AutoCloseable {
     this.own = own;
     this.silenceMax = silenceMax;
     this.timer = timer;
-    this.scope = TaskScope.open(name);
+    this.scope = TaskScope.openIndependent(name);
   }
 
   /**

@@ -122,7 +122,7 @@ public final class SharedConnection implements AutoCloseable {
       }
     } catch (IOException e) {
       end(e);
-    } catch (RuntimeException | OutOfMemoryError e) {
+    } catch (RuntimeException | Error e) {
       // This member stops, or no thread can be created. Other connections must not end with it.
       end(new IOException("no connection to " + address, e));
     }
@@ -146,6 +146,9 @@ public final class SharedConnection implements AutoCloseable {
       }
     } catch (IOException e) {
       end(e);
+    } catch (RuntimeException | Error e) {
+      end(new IOException("answers from " + address + " cannot be read", e));
+      throw e;
     }
   }
 

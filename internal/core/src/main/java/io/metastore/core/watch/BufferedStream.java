@@ -401,6 +401,15 @@ final class BufferedStream implements ServedWatchStream {
     locked(this::discard);
   }
 
+  /** Closes the stream after a failed send, and tells the receiver. */
+  void abort() {
+    boolean open = underLock(() -> !closed);
+    close();
+    if (open) {
+      receiver.aborted();
+    }
+  }
+
   private boolean isEnded() {
     return closed || ending != null;
   }

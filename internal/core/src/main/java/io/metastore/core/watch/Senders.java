@@ -116,10 +116,10 @@ final class Senders {
       sending.run();
     } catch (RuntimeException | OutOfMemoryError e) {
       // Netty's error for a lack of direct memory too, which passes when clients have read.
+      stream.abort();
       LogLine.warn(LOG)
           .addKeyValue("because", e.toString())
           .log("watch stream closed after a failure");
-      stream.close();
     }
   }
 }

@@ -26,6 +26,9 @@ public interface WatchReceiver {
   /** Called before {@link #end} for a watch that has received all its events before a revision. */
   default void resumableAt(long watchId, long revision) {}
 
+  /** Called when the stream has closed because a response was not sent. No further calls follow. */
+  default void aborted() {}
+
   /** Called when the server has ended the stream. No further calls follow. */
   void end(ErrorCode reason);
 }

@@ -1,5 +1,6 @@
 package io.metastore.core.task;
 
+import io.metastore.api.host.TaskErrors;
 import io.metastore.api.storage.StorageException;
 import io.metastore.protocol.logging.LogLine;
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,11 +27,13 @@ record RetriedTask(TaskScope.Task body, BooleanSupplier cancelled, boolean onlyD
   @Override
   public void run() throws Exception {
     long reportDueNanos = System.nanoTime();
+    Consumer<Throwable> needsRoom = failure -> TaskErrors.probeHeap();
     for (long failures = 1; ; failures++) {
       try {
         body.run();
         return;
       } catch (RuntimeException | IOException | ExecutionException | TimeoutException | Error e) {
+        TaskErrors.handle(e, needsRoom);
         if (cancelled.getAsBoolean() || isFatal(e)) {
           throw e;
         }

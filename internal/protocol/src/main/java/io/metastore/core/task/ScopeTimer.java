@@ -14,6 +14,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Timer for delays and timeouts, whose work belongs to a {@link TaskScope} (ADR 56). The timer
@@ -61,6 +62,8 @@ public final class ScopeTimer implements Executor {
   // Written under the lock.
   private volatile long alarmNanos = NO_ALARM;
   private volatile boolean ended;
+  // The action that the timer's own task has begun, and not finished.
+  private @Nullable Runnable unfinished;
 
   private ScopeTimer(TaskScope scope, boolean forks) {
     this.forks = forks;
@@ -107,6 +110,21 @@ public final class ScopeTimer implements Executor {
             passed.complete(null);
           }
         });
+  }
+
+  /**
+   * Runs an action after a delay, or when the timer ends. A {@linkplain #startPlatform platform
+   * timer} runs the action again if it runs out of memory, which a future would hide.
+   *
+   * @param cancellation completes if the action is no longer wanted
+   */
+  public void runAfter(Duration delay, CompletableFuture<Void> cancellation, Runnable action) {
+    var unused = schedule(cancellation, delay, action);
+  }
+
+  /** Returns true once the timer has ended with its scope. */
+  public boolean hasEnded() {
+    return ended;
   }
 
   /**
@@ -202,16 +220,34 @@ public final class ScopeTimer implements Executor {
     }
   }
 
-  private void run() throws InterruptedException {
+  private void run() throws Exception {
     try {
-      while (true) {
-        awaitAlarm();
-        // An action that is added from here on is seen below, or sets the alarm itself.
-        runDue(now());
-      }
+      scope.retrying(this::serve).run();
     } finally {
       ended = true;
       runDue(Long.MAX_VALUE);
+    }
+  }
+
+  private void serve() throws InterruptedException {
+    finishAction();
+    while (true) {
+      // An action that is added from here on is seen below, or sets the alarm itself.
+      runDue(now());
+      awaitAlarm();
+    }
+  }
+
+  private void finishAction() {
+    Runnable action = unfinished;
+    unfinished = null;
+    try {
+      if (action != null) {
+        action.run();
+      }
+    } catch (OutOfMemoryError e) {
+      unfinished = forks ? null : action;
+      throw e;
     }
   }
 
@@ -242,7 +278,8 @@ public final class ScopeTimer implements Executor {
         return;
       }
       if (pending.remove(first.getKey()) != null && !(forks && tryExecute(first.getValue()))) {
-        first.getValue().run();
+        unfinished = first.getValue();
+        finishAction();
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.metastore.core.task;
 
+import io.metastore.api.host.TaskErrors;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Owner of a group of threads. The first task that fails cancels the others, and its failure is
@@ -40,6 +42,7 @@ public final class TaskScope implements AutoCloseable {
   private final String name;
   private final @Nullable Consumer<Throwable> failureListener;
 
+  private final Consumer<Throwable> handler;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition threadEnded = lock.newCondition();
   // Guarded by lock, like all fields below.
@@ -48,12 +51,17 @@ public final class TaskScope implements AutoCloseable {
   private final Set<Thread> waiting = new HashSet<>();
   private final List<CompletableFuture<Void>> untilCancel = new ArrayList<>();
   private @Nullable Throwable failure;
+  // The task whose failure is the first.
+  private @Nullable Thread firstFailed;
   private boolean cancelled;
   // True if a task failed before the scope was cancelled, and neither a listener nor the owner
   // knows of it.
   private boolean unreported;
 
-  private TaskScope(String name, @Nullable Consumer<Throwable> failureListener) {
+  private TaskScope(
+      String name, @Nullable Consumer<Throwable> failureListener, boolean independent) {
+    TaskErrors.load();
+    this.handler = independent ? this::logFailure : this::failed;
     this.name = name;
     this.failureListener = failureListener;
   }
@@ -63,7 +71,14 @@ public final class TaskScope implements AutoCloseable {
    * #failure()}; otherwise {@link #close()} throws it.
    */
   public static TaskScope open(String name) {
-    return new TaskScope(name, null);
+    return new TaskScope(name, null, false);
+  }
+
+  /**
+   * Opens a scope for tasks that each serve a request or a connection. A failure is only logged.
+   */
+  public static TaskScope openIndependent(String name) {
+    return new TaskScope(name, null, true);
   }
 
   /**
@@ -71,10 +86,11 @@ public final class TaskScope implements AutoCloseable {
    *
    * @param name prefix of the names of its threads
    * @param failureListener called at most once, with the first failure. It runs on the failing
-   *     thread, after the other tasks were interrupted, and must not throw
+   *     thread, after the other tasks were interrupted, and must not throw. If it runs out of
+   *     memory, it is called again
    */
   public static TaskScope open(String name, Consumer<Throwable> failureListener) {
-    return new TaskScope(name, failureListener);
+    return new TaskScope(name, failureListener, false);
   }
 
   /**
@@ -97,13 +113,17 @@ public final class TaskScope implements AutoCloseable {
    * @throws IllegalStateException if the scope is cancelled or closed
    */
   public void forkRetrying(String task, Task body) {
-    fork(task, new RetriedTask(body, this::isCancelled, false));
+    fork(task, retrying(body));
+  }
+
+  Task retrying(Task body) {
+    return new RetriedTask(body, this::isCancelled, false);
   }
 
   /** Does the same as {@link #forkRetrying}, on a {@linkplain #forkPlatform platform thread}. */
   public void forkPlatformRetrying(String task, Task body) {
     // The caller has the reason for a platform thread.
-    forkPlatform(task, new RetriedTask(body, this::isCancelled, false));
+    forkPlatform(task, retrying(body));
   }
 
   /**
@@ -183,9 +203,7 @@ public final class TaskScope implements AutoCloseable {
     try {
       body.run();
     } catch (Throwable t) {
-      if (isFirst(t) && failureListener != null) {
-        failureListener.accept(t);
-      }
+      TaskErrors.handle(t, handler);
     } finally {
       lock.lock();
       try {
@@ -197,7 +215,22 @@ public final class TaskScope implements AutoCloseable {
     }
   }
 
-  /** Records a failure and cancels the scope. Returns true if it is the first one. */
+  private void logFailure(Throwable t) {
+    if (!isCancelled()) {
+      LoggerFactory.getLogger(TaskScope.class).error("task failed, the others go on", t);
+    }
+  }
+
+  private void failed(Throwable t) {
+    if (isFirst(t)) {
+      cancel();
+      if (failureListener != null) {
+        failureListener.accept(t);
+      }
+    }
+  }
+
+  /** Records a failure. Returns true if it is the first one. */
   private boolean isFirst(Throwable t) {
     lock.lock();
     try {
@@ -208,14 +241,14 @@ public final class TaskScope implements AutoCloseable {
         if (!failure.equals(t)) {
           failure.addSuppressed(t);
         }
-        return false;
+        return Thread.currentThread().equals(firstFailed);
       }
       failure = t;
+      firstFailed = Thread.currentThread();
       unreported = failureListener == null && !cancelled;
     } finally {
       lock.unlock();
     }
-    cancel();
     return true;
   }
 

@@ -7,7 +7,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.core.task.TaskScope;
 import java.time.Duration;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,8 +21,13 @@ final class LeaderPoll implements Administration.Listening {
 
   private final AdminCalls calls;
   private final Consumer<LeaderChange> listener;
-  private final TaskScope own = TaskScope.open("metastore");
-  private volatile boolean closed;
+  private final TaskScope own =
+      TaskScope.open(
+          "metastore",
+          failure -> LOG.error("listener for leadership is not called again", failure));
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+  // Belongs to the task.
+  private @Nullable LeaderChange told;
 
   private LeaderPoll(AdminCalls calls, Consumer<LeaderChange> listener) {
     this.calls = calls;
@@ -32,9 +37,11 @@ final class LeaderPoll implements Administration.Listening {
   /** Starts the task, which is cancelled when the store's scope closes. */
   static LeaderPoll start(AdminCalls calls, Consumer<LeaderChange> listener, TaskScope store) {
     LeaderPoll poll = new LeaderPoll(calls, listener);
-    poll.own.fork("leader-listener", poll::run);
+    poll.own.forkRetrying("leader-listener", poll::run);
+    // Not awaited: the listener may be the one that closes the store.
+    var unused = poll.closed.thenRun(poll.own::cancel);
     try {
-      store.fork("leader-listener-end", poll::awaitEnd);
+      store.completeAtCancel(poll.closed);
     } catch (IllegalStateException e) {
       poll.close();
       throw new RefusedException(ErrorCode.STOPPED, "the store is closed");
@@ -42,23 +49,10 @@ final class LeaderPoll implements Administration.Listening {
     return poll;
   }
 
-  private void awaitEnd() throws InterruptedException {
-    try {
-      own.join();
-    } catch (ExecutionException e) {
-      LOG.error("listener for leadership failed, it is not called again", e.getCause());
-    } finally {
-      // Not awaited: the listener may be the one that closes the store.
-      closed = true;
-      own.cancel();
-    }
-  }
-
   private void run() throws InterruptedException {
-    @Nullable LeaderChange told = null;
-    while (!closed) {
+    while (!closed.isDone()) {
       LeaderChange now = leader();
-      if (!closed && !now.equals(told)) {
+      if (!closed.isDone() && !now.equals(told)) {
         told = now;
         try {
           listener.accept(now);
@@ -83,7 +77,7 @@ final class LeaderPoll implements Administration.Listening {
 
   @Override
   public void close() {
-    closed = true;
+    closed.complete(null);
     own.close();
   }
 }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +33,8 @@ final class Revocations {
   private final TaskScope scope;
   private final BlockingQueue<Long> pending = new LinkedBlockingQueue<>();
   private final AtomicBoolean started = new AtomicBoolean();
+  // The lease that the task is revoking. It outlasts a failure of the task.
+  private @Nullable Long taken;
 
   Revocations(TaskScope scope) {
     this.scope = scope;
@@ -49,20 +52,26 @@ final class Revocations {
     pending.add(id);
     if (started.compareAndSet(false, true)) {
       try {
-        scope.fork("revocations", () -> repeat(store.withTimeout(TIMEOUT)));
+        scope.forkRetrying("revocations", () -> repeat(store.withTimeout(TIMEOUT)));
       } catch (IllegalStateException closed) {
         // The leases of a closed store end by their TTL.
+      } catch (OutOfMemoryError noThread) {
+        started.set(false);
+        throw noThread;
       }
     }
   }
 
   private void repeat(Metastore store) throws InterruptedException {
     while (true) {
-      long id = pending.take();
-      if (!attempt(store, id)) {
-        pending.add(id);
+      if (taken == null) {
+        taken = pending.take();
+      }
+      if (!attempt(store, taken)) {
+        pending.add(taken);
         TaskScope.pause(PAUSE.toNanos());
       }
+      taken = null;
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +38,9 @@ final class TypedLease implements Lease {
   private final AtomicBoolean closed = new AtomicBoolean();
   // In the time of System.nanoTime.
   private final AtomicLong deadline;
-  private volatile CompletableFuture<Void> pause = CompletableFuture.completedFuture(null);
+  // Completing it cancels the next renewal.
+  private final AtomicReference<CompletableFuture<Void>> pause =
+      new AtomicReference<>(new CompletableFuture<>());
   // Set by the first thread that finds the deadline passed.
   private volatile boolean expired;
 
@@ -61,56 +64,57 @@ final class TypedLease implements Lease {
 
   /** Renews the lease until it or the timer ends. Does not block. */
   void keepAlive(ScopeTimer timer) {
-    renewAt(timer, asked + interval());
+    var unused = renewAt(timer, asked + interval());
   }
 
   private long interval() {
     return ttl.toNanos() / RENEWALS_PER_TTL;
   }
 
-  private void renewAt(ScopeTimer timer, long due) {
-    CompletableFuture<Void> next =
-        timer.delay(Duration.ofNanos(Math.min(due - System.nanoTime(), left())));
-    pause = next;
+  /** Plans the next renewal, in place of the planned one. */
+  private CompletableFuture<Void> renewAt(ScopeTimer timer, long due) {
+    CompletableFuture<Void> next = new CompletableFuture<>();
+    CompletableFuture<Void> former = pause.getAndSet(next);
+    Duration delay = Duration.ofNanos(Math.min(due - System.nanoTime(), left()));
+    timer.runAfter(delay, next, () -> renewIfAlive(timer));
+    former.complete(null);
     if (ended.getCount() == 0) {
       next.complete(null);
     }
-    var unused =
-        next.whenComplete(
-            (passed, stopped) -> {
-              if (stopped != null) {
-                ended.countDown();
-              } else if (isAlive()) {
-                renew(timer);
-              } else if (expired) {
-                LogLine.warn(LOG)
-                    .addKeyValue("id", hex())
-                    .addKeyValue("because", "no renewal was answered in time for a TTL of " + ttl)
-                    .log("lease lost");
-              }
-            });
+    return next;
+  }
+
+  private void renewIfAlive(ScopeTimer timer) {
+    if (timer.hasEnded()) {
+      ended.countDown();
+    } else if (isAlive()) {
+      renew(timer);
+    } else if (expired) {
+      LogLine.warn(LOG)
+          .addKeyValue("id", hex())
+          .addKeyValue("because", "no renewal was answered in time for a TTL of " + ttl)
+          .log("lease lost");
+    }
   }
 
   private void renew(ScopeTimer timer) {
     long sent = System.nanoTime();
     Duration timeout = Duration.ofNanos(Math.max(1, left()));
-    CompletableFuture<Void> answered =
+    // The next renewal does not wait for a slow answer, which still counts when it arrives.
+    CompletableFuture<Void> next = renewAt(timer, sent + interval());
+    var unused =
         CompletableFuture.completedFuture(LeaseKeepAliveRequest.newBuilder().setID(id).build())
             .thenCompose(request -> port.leaseKeepAlive(request, timeout))
-            .thenAccept(renewed -> extend(sent, renewed.getTTL()));
-    // The next renewal does not wait for a slow answer, which still counts when it arrives.
-    var unused =
-        timer
-            .limit(answered.copy(), Duration.ofNanos(Math.min(left(), interval())))
+            .thenAccept(renewed -> extend(sent, renewed.getTTL()))
             .whenComplete(
                 (renewed, failure) -> {
-                  if (failure != null) {
+                  if (failure != null && !next.isDone()) {
                     LogLine.debug(LOG)
                         .addKeyValue("id", hex())
                         .addKeyValue("because", failure.toString())
                         .log("lease not renewed");
+                    var unusedRetry = renewAt(timer, sent + RETRY.toNanos());
                   }
-                  renewAt(timer, sent + (failure == null ? interval() : RETRY.toNanos()));
                 });
   }
 
@@ -166,7 +170,7 @@ final class TypedLease implements Lease {
     }
     ended.countDown();
     // Frees the entry of the timer, which may be hours away.
-    pause.complete(null);
+    pause.get().complete(null);
     store.revokeClosed(id);
   }
 }

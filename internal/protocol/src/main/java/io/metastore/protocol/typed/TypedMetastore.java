@@ -102,14 +102,14 @@ public final class TypedMetastore implements Metastore, RecipeHost {
     this.timeout = timeout;
     this.endpoints = endpoints;
     this.closer = closer;
-    scope = TaskScope.open("metastore");
+    ended = new CompletableFuture<>();
+    scope = TaskScope.open("metastore", ended::completeExceptionally);
     watches = ConcurrentHashMap.newKeySet();
     renewals = new RenewalTimer(scope);
     revocations = new Revocations(scope);
     recipes = new RecipeSlot(time -> renewals.started().delay(time));
     closing = new AtomicBoolean();
     closed = new CompletableFuture<>();
-    ended = new CompletableFuture<>();
     CompletableFuture<Boolean> unused =
         stopped.handle((done, failure) -> failure != null && ended.completeExceptionally(failure));
   }

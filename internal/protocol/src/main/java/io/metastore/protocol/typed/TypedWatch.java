@@ -7,6 +7,7 @@ import io.metastore.api.WatchOutcome;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
+import io.metastore.api.host.TaskErrors;
 import io.metastore.core.message.Event;
 import io.metastore.core.message.WatchProgressRequest;
 import io.metastore.core.message.WatchRequest;
@@ -14,6 +15,8 @@ import io.metastore.core.message.WatchResponse;
 import io.metastore.core.task.Failures;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
@@ -63,6 +66,8 @@ final class TypedWatch implements Watch {
   private final boolean fragments;
   private final Consumer<TypedWatch> onEnd;
   private final WatchFeed stream;
+  private final Consumer<Throwable> resumeAgain;
+  private final Consumer<Throwable> actionFailed = TypedWatch::warnOfAction;
 
   private TypedWatch(
       StorePort port, WatchOptions options, boolean fragments, Consumer<TypedWatch> onEnd) {
@@ -72,6 +77,7 @@ final class TypedWatch implements Watch {
     this.fromNow = options.startRevision() == 0;
     this.onEnd = onEnd;
     this.stream = port.watch(new Receiver());
+    this.resumeAgain = failure -> stream.ready();
   }
 
   /**
@@ -156,13 +162,15 @@ final class TypedWatch implements Watch {
 
   private Optional<WatchEvent> take() {
     boolean resume = false;
-    WatchEvent event;
+    Optional<WatchEvent> first;
     lock.lock();
     try {
-      event = waiting.poll();
-      if (event == null) {
-        return Optional.empty();
+      // The allocation comes first, so that a full heap loses no event.
+      first = Optional.ofNullable(waiting.peek());
+      if (first.isEmpty()) {
+        return first;
       }
+      WatchEvent event = waiting.remove();
       // A revision is complete when the last event of its last fragment is taken.
       if (waiting.isEmpty()) {
         resume = paused;
@@ -176,9 +184,13 @@ final class TypedWatch implements Watch {
       lock.unlock();
     }
     if (resume) {
-      stream.ready();
+      try {
+        stream.ready();
+      } catch (OutOfMemoryError e) {
+        TaskErrors.handle(e, resumeAgain);
+      }
     }
-    return Optional.of(event);
+    return first;
   }
 
   @Override
@@ -263,12 +275,23 @@ final class TypedWatch implements Watch {
     try {
       onActivity.run();
     } catch (RuntimeException | Error e) {
-      System.getLogger(Watch.class.getName())
-          .log(System.Logger.Level.WARNING, "the action of a watch has failed", e);
+      TaskErrors.handle(e, actionFailed);
     }
   }
 
+  private static void warnOfAction(Throwable failure) {
+    System.getLogger(Watch.class.getName())
+        .log(System.Logger.Level.WARNING, "the action of a watch has failed", failure);
+  }
+
+  /** Takes the whole response, or nothing of it if the heap is full. */
   private void receive(WatchResponse response) {
+    List<WatchEvent> events = new ArrayList<>(response.getEventsCount());
+    long bytes = 0;
+    for (Event each : response.getEventsList()) {
+      events.add(FromMessages.event(each));
+      bytes += each.getSerializedSize();
+    }
     lock.lock();
     try {
       if (outcome != null) {
@@ -276,10 +299,8 @@ final class TypedWatch implements Watch {
         return;
       }
       created |= response.getCreated();
-      for (Event event : response.getEventsList()) {
-        waiting.add(FromMessages.event(event));
-        arrivedBytes += event.getSerializedSize();
-      }
+      waiting.addAll(events);
+      arrivedBytes += bytes;
       if (!response.getFragment()) {
         received = Math.max(received, completeThrough(response));
       }

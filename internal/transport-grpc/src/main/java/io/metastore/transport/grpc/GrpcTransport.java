@@ -33,7 +33,7 @@ final class GrpcTransport implements PeerTransport {
 
   GrpcTransport(String member) {
     this.loops = openLoops(EVENT_LOOPS, member + "/grpc");
-    this.votes = TaskScope.open(member + "/grpc");
+    this.votes = TaskScope.openIndependent(member + "/grpc");
   }
 
   static EventLoopGroup openLoops(int threads, String name) {

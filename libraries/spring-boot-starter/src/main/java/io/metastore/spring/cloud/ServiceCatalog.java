@@ -5,6 +5,7 @@ import io.metastore.api.Metastore;
 import io.metastore.api.PrefixCache;
 import io.metastore.api.WatchEvent;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.host.TaskErrors;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -81,7 +82,11 @@ final class ServiceCatalog implements AutoCloseable {
     } catch (MetastoreException e) {
       LOG.warn("No service is known until the store can be read: {}", e.getMessage());
       // This catalog owns the thread. It may run the application's listeners.
-      retrier = Thread.ofPlatform().daemon().name("metastore-discovery").start(this::retry);
+      retrier =
+          Thread.ofPlatform()
+              .daemon()
+              .name("metastore-discovery")
+              .start(TaskErrors.restarting(this::retry));
       return;
     } finally {
       opening.unlock();

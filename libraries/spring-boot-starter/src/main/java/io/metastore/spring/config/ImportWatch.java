@@ -5,6 +5,7 @@ import io.metastore.api.Metastore;
 import io.metastore.api.PrefixCache;
 import io.metastore.api.RangeResult;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.host.TaskErrors;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +53,11 @@ final class ImportWatch {
 
   void start() {
     // The context owns this thread. It runs the application's listeners, which may pin a carrier.
-    Thread started = Thread.ofPlatform().daemon().name("metastore-config").unstarted(this::follow);
+    Thread started =
+        Thread.ofPlatform()
+            .daemon()
+            .name("metastore-config")
+            .unstarted(TaskErrors.restarting(this::follow));
     thread = started;
     started.start();
   }

@@ -84,7 +84,7 @@ public final class Heartbeats {
   void start() {
     try {
       // A platform thread, which gets its share of a busy machine.
-      peers.heartbeats().forkPlatform("to " + sender.getFollowerId(), this::run);
+      peers.heartbeats().forkPlatformRetrying("to " + sender.getFollowerId(), this::run);
     } catch (IllegalStateException stopping) {
       LOG.debug("this member stops", stopping);
     }

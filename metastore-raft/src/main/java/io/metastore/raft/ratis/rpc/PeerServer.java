@@ -137,7 +137,7 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
     this.connections = new StandingConnections(link, member.incarnation());
     this.elections = new ElectionRequests(this, link, votes, requests::isRetired);
     this.failover = new Failover(this, detector, elections);
-    this.heartbeats = TaskScope.open(name + "/heartbeats");
+    this.heartbeats = TaskScope.openIndependent(name + "/heartbeats");
     this.tasks = TaskScope.open(name + "/peers", member.failed());
   }
 

@@ -44,7 +44,8 @@ public interface Watch extends Iterator<WatchEvent>, AutoCloseable {
 
   /**
    * Returns the revision up to which every change has been taken. A later watch that starts at the
-   * next revision misses nothing and repeats nothing.
+   * next revision misses nothing and repeats nothing. While the keys are quiet, it follows the
+   * store's revision: after about a second in an embedded store, and ten seconds over a network.
    */
   long revision();
 

@@ -100,6 +100,11 @@ public final class ProgramGate {
     return node.lifecycle.outcome();
   }
 
+  /** Returns the newest revision of the member's store. */
+  public long revision() {
+    return node.views.state().revision();
+  }
+
   /** Stops the member because of a failure. Does not wait. */
   public void fail(Throwable cause) {
     node.lifecycle.fail(cause);

@@ -357,7 +357,12 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
     @Override
     public void progress(WatchResponse response, boolean covered) {
       if (!readerWantsProgress) {
+        long before = position.startRevision();
         position.progress(response.getHeader(), System.nanoTime());
+        if (position.startRevision() > before && !withinResponse && backlog.isReady()) {
+          var passed = response.getHeader().toBuilder().setRevision(position.startRevision() - 1);
+          backlog.send(response.toBuilder().setHeader(passed).build());
+        }
       } else if (covered) {
         readerWantsProgress = false;
         deliver(response);

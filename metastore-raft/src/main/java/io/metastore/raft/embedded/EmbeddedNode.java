@@ -16,6 +16,7 @@ import io.metastore.raft.options.RemovedException;
 import io.metastore.raft.options.StartException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -69,6 +70,9 @@ final class EmbeddedNode implements AutoCloseable {
 
   static final int ATTEMPTS_MAX = 6;
 
+  /** Watches that advance at one check. */
+  private static final int PROGRESS_REQUESTS_MAX = 1000;
+
   /** A node that fails sooner after its start counts as a failed attempt. */
   private static final Duration STABLE = Duration.ofMinutes(1);
 
@@ -85,6 +89,8 @@ final class EmbeddedNode implements AutoCloseable {
 
   // Starts since the last stable run. Only that task uses it.
   private int attempts;
+  // Watches that have not had their turn to advance. Only that task uses it.
+  private Iterator<NodeFeed> unasked = feeds.iterator();
 
   private EmbeddedNode(NodeOptions options, Duration firstPause, Start start, Run first) {
     this.firstPause = firstPause;
@@ -160,9 +166,20 @@ final class EmbeddedNode implements AutoCloseable {
           return;
         }
         TaskErrors.probeHeap();
+        advanceQuietWatches();
       } catch (Error e) {
         TaskErrors.handle(e, stop);
       }
+    }
+  }
+
+  private void advanceQuietWatches() {
+    if (!unasked.hasNext()) {
+      unasked = feeds.iterator();
+    }
+    long revision = ProgramGate.of(run.node()).revision();
+    for (int i = 0; i < PROGRESS_REQUESTS_MAX && unasked.hasNext(); i++) {
+      unasked.next().requestProgressTo(revision);
     }
   }
 

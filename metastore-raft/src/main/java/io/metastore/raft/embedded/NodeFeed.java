@@ -2,6 +2,7 @@ package io.metastore.raft.embedded;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.core.message.WatchCreateRequest;
+import io.metastore.core.message.WatchProgressRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
 import io.metastore.core.watch.WatchReceiver;
@@ -54,6 +55,16 @@ final class NodeFeed implements WatchFeed, WatchReceiver {
       attach(node);
     } else if (now != null) {
       forward(now, request);
+    }
+  }
+
+  /** Asks for a notice of progress if the watch has begun, and lacks a revision. */
+  void requestProgressTo(long revision) {
+    if (nextRevision > 0 && nextRevision <= revision) {
+      request(
+          WatchRequest.newBuilder()
+              .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+              .build());
     }
   }
 

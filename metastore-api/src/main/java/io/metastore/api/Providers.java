@@ -32,7 +32,8 @@ final class Providers {
   /** Opens a store, as described for {@link Metastore#open}. */
   static Metastore open(EmbeddedSetup setup) {
     try {
-      return embedded(setup.options()).openWith(setup);
+      EmbeddedProvider provider = embedded(setup.options());
+      return ContextLoader.seeing(provider.getClass(), () -> provider.openWith(setup));
     } catch (LinkageError e) {
       throw LibraryClash.refusal(e, EMBEDDED);
     }
@@ -41,7 +42,13 @@ final class Providers {
   /** Restores a snapshot, as described for {@link Administration#restoreSnapshot}. */
   static void restore(Path file, OpenOptions member, long revisionBump) {
     try {
-      embedded(member).restore(file, member, revisionBump);
+      EmbeddedProvider provider = embedded(member);
+      ContextLoader.seeing(
+          provider.getClass(),
+          () -> {
+            provider.restore(file, member, revisionBump);
+            return file;
+          });
     } catch (LinkageError e) {
       throw LibraryClash.refusal(e, EMBEDDED);
     }
@@ -57,7 +64,8 @@ final class Providers {
   /** Connects to servers, as described for {@link Metastore#connect(ConnectOptions)}. */
   static Metastore connect(RemoteSetup setup) {
     try {
-      return find(RemoteProvider.class, RELOCATED, "metastore-client").connectWith(setup);
+      RemoteProvider provider = find(RemoteProvider.class, RELOCATED, "metastore-client");
+      return ContextLoader.seeing(provider.getClass(), () -> provider.connectWith(setup));
     } catch (LinkageError e) {
       throw LibraryClash.refusal(e, "metastore-client");
     }
@@ -92,7 +100,7 @@ final class Providers {
   }
 
   private static <T> Optional<T> load(Class<T> service, Predicate<String> preferred) {
-    return choose(ServiceLoader.load(service), preferred)
+    return ContextLoader.seeing(service, () -> choose(ServiceLoader.load(service), preferred))
         .or(() -> choose(ServiceLoader.load(service, Providers.class.getClassLoader()), preferred));
   }
 

@@ -3,6 +3,7 @@ package io.metastore.core.task;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Work of one thread on requests or replies that it has at hand, whose hand-overs to other threads
@@ -13,11 +14,10 @@ import java.util.function.IntSupplier;
  * burst.
  */
 public final class Burst {
-  private static final ThreadLocal<Burst> OWN = ThreadLocal.withInitial(Burst::new);
+  // Null outside a burst: a value would keep this class loader as long as the thread lives.
+  private static final ThreadLocal<@Nullable Burst> OWN = new ThreadLocal<>();
 
-  private final Deque<Runnable> handovers = new ArrayDeque<>();
-
-  private boolean running;
+  private final Deque<Runnable> handovers = new ArrayDeque<>(2);
 
   private Burst() {}
 
@@ -33,11 +33,11 @@ public final class Burst {
 
   /** Like {@link #run}, for work with a result. */
   public static int call(IntSupplier work) {
-    Burst burst = OWN.get();
-    if (burst.running) {
+    if (isRunning()) {
       return work.getAsInt();
     }
-    burst.running = true;
+    Burst burst = new Burst();
+    OWN.set(burst);
     try {
       return work.getAsInt();
     } finally {
@@ -52,7 +52,7 @@ public final class Burst {
    */
   public static void atEnd(Runnable handover) {
     Burst burst = OWN.get();
-    if (!burst.running) {
+    if (burst == null) {
       handover.run();
     } else if (!burst.handovers.contains(handover)) {
       burst.handovers.add(handover);
@@ -61,7 +61,7 @@ public final class Burst {
 
   /** Returns true if this thread is in a burst. */
   public static boolean isRunning() {
-    return OWN.get().running;
+    return OWN.get() != null;
   }
 
   /** Makes all hand-overs in their order, even if one throws. */
@@ -74,7 +74,7 @@ public final class Burst {
       if (!handovers.isEmpty()) {
         end();
       }
-      running = false;
+      OWN.set(null);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.metastore.api;
 
+import io.metastore.api.host.CheckReturnValue;
 import io.metastore.api.net.HostPort;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @see EmbeddedSetup#inCluster
  */
+@CheckReturnValue
 public final class AutoCluster {
   /** Longest time for which a stopping instance tries to hand over its vote. */
   public static final Duration HANDOVER_MAX = Duration.ofSeconds(20);

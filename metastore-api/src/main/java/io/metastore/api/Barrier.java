@@ -4,6 +4,7 @@ import io.metastore.api.Range.SortBy;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.host.CheckReturnValue;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -54,6 +55,7 @@ public final class Barrier {
    *
    * @throws IllegalArgumentException if the TTL is not positive, or too long for a lease
    */
+  @CheckReturnValue
   public Barrier withTtl(Duration ttl) {
     return new Barrier(store, queue.withTtl(ttl), parties);
   }

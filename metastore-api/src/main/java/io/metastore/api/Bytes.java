@@ -1,5 +1,6 @@
 package io.metastore.api;
 
+import io.metastore.api.host.CheckReturnValue;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -13,6 +14,7 @@ import java.util.HexFormat;
  * <p>The order is the order of keys in the store: byte by byte, unsigned; a prefix comes before the
  * longer sequence. Thread-safe.
  */
+@CheckReturnValue
 public final class Bytes implements Comparable<Bytes> {
   /** The empty sequence. */
   public static final Bytes EMPTY = new Bytes(new byte[0]);

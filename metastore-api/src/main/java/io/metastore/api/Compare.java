@@ -1,5 +1,6 @@
 package io.metastore.api;
 
+import io.metastore.api.host.CheckReturnValue;
 import java.util.function.Function;
 
 /**
@@ -14,6 +15,7 @@ import java.util.function.Function;
  * @param relation the relation that must hold between the key's attribute and the operand
  * @param operand the attribute, with the value to compare it with
  */
+@CheckReturnValue
 public record Compare(Keys keys, Relation relation, Operand operand) {
   /** Relation between a key's attribute (left) and the operand (right). */
   public enum Relation {

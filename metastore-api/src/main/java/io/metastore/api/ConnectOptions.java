@@ -1,5 +1,6 @@
 package io.metastore.api;
 
+import io.metastore.api.host.CheckReturnValue;
 import io.metastore.api.net.HostPort;
 import java.net.URI;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param user the user to log in as, for clusters with authentication
  * @param followsMembers true if the endpoints follow the cluster; see {@link #followingMembers()}
  */
+@CheckReturnValue
 public record ConnectOptions(
     List<URI> endpoints,
     Duration requestTimeout,

@@ -1,11 +1,14 @@
 package io.metastore.api;
 
+import io.metastore.api.host.CheckReturnValue;
+
 /**
  * Deletion of one key or of a range of keys, in one revision. Immutable.
  *
  * @param keys the keys to delete
  * @param returnsPrevious true if the result shall contain the deleted entries
  */
+@CheckReturnValue
 public record Delete(Keys keys, boolean returnsPrevious) implements Operation {
   /** Returns an operation that deletes these keys. */
   public static Delete of(Keys keys) {

@@ -2,6 +2,7 @@ package io.metastore.api;
 
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.host.CheckReturnValue;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
@@ -171,6 +172,7 @@ public final class Election {
    * @param ttl rounded up to seconds; the store raises a TTL that is too short
    * @throws IllegalArgumentException if the TTL is not positive, or too long for a lease
    */
+  @CheckReturnValue
   public Election withTtl(Duration ttl) {
     return new Election(store, queue.withTtl(ttl));
   }

@@ -22,6 +22,7 @@ public interface EmbeddedProvider {
     refuseIf(setup.cluster().isPresent(), "has no automatic membership");
     refuseIf(!setup.backups().isEmpty(), "saves no backups");
     refuseIf(setup.finalizeUpgradesAfter().isPresent(), "does not finalize upgrades");
+    refuseIf(setup.requestLimit().isPresent() || setup.txnLimit().isPresent(), "has fixed limits");
     return open(setup.options());
   }
 

@@ -7,6 +7,8 @@ import io.metastore.api.OpenOptions.Member;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnknownOutcomeException;
+import io.metastore.api.host.CanIgnoreReturnValue;
+import io.metastore.api.host.CheckReturnValue;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -14,9 +16,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Builder of a store in this JVM. It begins with {@link Metastore#embedded}.
@@ -32,33 +34,20 @@ import org.jspecify.annotations.Nullable;
  * a second value of an option replaces the first. A value that is out of range, or contradicts
  * another, is an {@link IllegalArgumentException}.
  */
+@CheckReturnValue
 public final class EmbeddedSetup {
   /** Age up to which a store of {@link Metastore#embedded} keeps its history. */
   static final Duration HISTORY = Duration.ofHours(1);
 
-  private final Values values;
+  private final SetupDraft values;
 
-  /** Options of a setup. They change only before the setup is created. */
-  private static final class Values {
-    OpenOptions options;
-    @Nullable AutoCluster cluster;
-    @Nullable InetSocketAddress peerListen;
-    boolean needsPeers;
-    List<BackupPlan> backups = List.of();
-    @Nullable Duration finalizeAfter;
-
-    Values(OpenOptions options) {
-      this.options = options;
-    }
-  }
-
-  private EmbeddedSetup(Values values) {
+  private EmbeddedSetup(SetupDraft values) {
     this.values = values;
   }
 
   /** Returns a setup that begins with a record, which by default keeps all history. */
   public static EmbeddedSetup of(OpenOptions options) {
-    return new EmbeddedSetup(new Values(requireNonNull(options, "options")));
+    return new EmbeddedSetup(new SetupDraft(requireNonNull(options, "options")));
   }
 
   /**
@@ -81,7 +70,9 @@ public final class EmbeddedSetup {
   }
 
   /**
-   * Makes the store a member of a cluster whose members the program chooses.
+   * Makes the store a member of a cluster whose members the program chooses. {@link #open} refuses
+   * other founders for a store that has always been alone; they must be {@linkplain #joining
+   * joining} it.
    *
    * @param founders peer URL of each founder by its name, this member included
    * @param token text that all members of the cluster have, and no others
@@ -214,6 +205,26 @@ public final class EmbeddedSetup {
   }
 
   /**
+   * Sets the size of the largest write, as a server's {@code --max-request-bytes} does.
+   *
+   * @param bytes from 1 KiB to 256 MiB; 1.5 MiB by default
+   */
+  public EmbeddedSetup withRequestLimit(int bytes) {
+    return edit(
+        copy -> copy.requestBytesMax = SetupDraft.limit("requestLimit", bytes, 1 << 10, 256 << 20));
+  }
+
+  /**
+   * Sets how many conditions a transaction may have, and how many operations in each branch, as a
+   * server's {@code --max-txn-ops} does.
+   *
+   * @param operations from 1 to a million; 128 by default
+   */
+  public EmbeddedSetup withTxnLimit(int operations) {
+    return edit(copy -> copy.txnOpsMax = SetupDraft.limit("txnLimit", operations, 1, 1_000_000));
+  }
+
+  /**
    * Limits the history by its age; zero keeps all. Older revisions can no longer be read or
    * watched, but every key keeps its present value. In a cluster, the leader's limit applies.
    */
@@ -282,8 +293,9 @@ public final class EmbeddedSetup {
    * @throws RefusedException if the store cannot be opened; the message gives the remedy
    * @throws UnknownOutcomeException if the calling thread is interrupted; nothing is left running
    */
+  @CanIgnoreReturnValue
   public Metastore open() {
-    requireComplete();
+    values.requireComplete();
     return Providers.open(this);
   }
 
@@ -301,7 +313,7 @@ public final class EmbeddedSetup {
    *     is changed then
    */
   public void restoreSnapshot(Path file, long revisionBump) {
-    requireComplete();
+    values.requireComplete();
     // An instance begins with the directory of a single store, which gets a cluster id of its own.
     Member founder =
         values.cluster == null
@@ -330,23 +342,18 @@ public final class EmbeddedSetup {
     return Optional.ofNullable(values.finalizeAfter);
   }
 
+  /** Returns the size of {@link #withRequestLimit}; empty by default. */
+  public OptionalInt requestLimit() {
+    return values.requestBytesMax;
+  }
+
+  /** Returns the number of {@link #withTxnLimit}; empty by default. */
+  public OptionalInt txnLimit() {
+    return values.txnOpsMax;
+  }
+
   private Member member() {
     return options().member();
-  }
-
-  private static boolean isNamed(Member member) {
-    return !member.initialCluster().equals(Member.alone().initialCluster());
-  }
-
-  private void requireComplete() {
-    if (values.needsPeers && values.cluster == null && !isNamed(member())) {
-      throw new IllegalArgumentException(
-          "joining, asReplicaOf, withBootstrap and withPeerListen need a member: call asMember");
-    }
-    if (values.cluster == null && backups().stream().anyMatch(BackupPlan::restoresLostCluster)) {
-      throw new IllegalArgumentException(
-          "an archive restores a lost cluster only with automatic membership");
-    }
   }
 
   private EmbeddedSetup with(Member member) {
@@ -357,30 +364,7 @@ public final class EmbeddedSetup {
     return edit(copy -> copy.options = options);
   }
 
-  private EmbeddedSetup edit(Consumer<Values> change) {
-    Values copy = new Values(values.options);
-    copy.cluster = values.cluster;
-    copy.peerListen = values.peerListen;
-    copy.needsPeers = values.needsPeers;
-    copy.backups = values.backups;
-    copy.finalizeAfter = values.finalizeAfter;
-    change.accept(copy);
-
-    Member member = copy.options.member();
-    if (copy.cluster != null
-        && (isNamed(member) || !(member.bootstrap() instanceof Bootstrap.Found))) {
-      throw new IllegalArgumentException(
-          "an AutoCluster chooses its members, but the options name "
-              + (isNamed(member) ? member.name() : member.bootstrap()));
-    }
-    // Applied after each change, because the cluster or the member may be set later.
-    InetSocketAddress listen = copy.peerListen;
-    if (listen != null && copy.cluster != null) {
-      copy.cluster = copy.cluster.withPeerListen(listen);
-    } else if (listen != null && isNamed(member)) {
-      copy.options =
-          copy.options.asMember(MemberDraft.edit(member, draft -> draft.peerListen = listen));
-    }
-    return new EmbeddedSetup(copy);
+  private EmbeddedSetup edit(Consumer<SetupDraft> change) {
+    return new EmbeddedSetup(values.edit(change));
   }
 }

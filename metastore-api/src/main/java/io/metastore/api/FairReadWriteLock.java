@@ -1,5 +1,6 @@
 package io.metastore.api;
 
+import io.metastore.api.host.CheckReturnValue;
 import java.time.Duration;
 
 /**
@@ -45,6 +46,7 @@ public final class FairReadWriteLock {
    *
    * @throws IllegalArgumentException if the TTL is not positive, or too long for a lease
    */
+  @CheckReturnValue
   public FairReadWriteLock withTtl(Duration ttl) {
     return new FairReadWriteLock(readLock.withTtl(ttl), writeLock.withTtl(ttl));
   }

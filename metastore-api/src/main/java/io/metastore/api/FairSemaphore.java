@@ -2,6 +2,7 @@ package io.metastore.api;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.host.CheckReturnValue;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -75,6 +76,7 @@ public final class FairSemaphore {
    *
    * @throws IllegalArgumentException if the TTL is not positive, or too long for a lease
    */
+  @CheckReturnValue
   public FairSemaphore withTtl(Duration ttl) {
     return new FairSemaphore(queue.withTtl(ttl), permits);
   }

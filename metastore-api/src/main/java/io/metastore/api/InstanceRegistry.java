@@ -1,6 +1,7 @@
 package io.metastore.api;
 
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.host.CheckReturnValue;
 import io.metastore.api.host.TaskErrors;
 import java.time.Duration;
 import java.util.Collections;
@@ -45,6 +46,7 @@ public final class InstanceRegistry {
    *
    * @throws IllegalArgumentException if the TTL is not positive, or too long for a lease
    */
+  @CheckReturnValue
   public InstanceRegistry withTtl(Duration ttl) {
     return new InstanceRegistry(store, prefix, Arguments.ttl(ttl));
   }

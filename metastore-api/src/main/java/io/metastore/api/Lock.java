@@ -1,6 +1,7 @@
 package io.metastore.api;
 
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.host.CheckReturnValue;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -69,6 +70,7 @@ public final class Lock {
    * @param ttl rounded up to seconds; the store raises a TTL that is too short
    * @throws IllegalArgumentException if the TTL is not positive, or too long for a lease
    */
+  @CheckReturnValue
   public Lock withTtl(Duration ttl) {
     return new Lock(queue.withTtl(ttl));
   }

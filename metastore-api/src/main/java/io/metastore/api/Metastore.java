@@ -5,6 +5,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
+import io.metastore.api.host.CheckReturnValue;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -235,6 +236,7 @@ public interface Metastore extends AutoCloseable {
    *
    * @throws IllegalArgumentException if the timeout is not positive
    */
+  @CheckReturnValue
   Metastore withTimeout(Duration timeout);
 
   /** Returns the state of the member that answers. */
@@ -340,6 +342,7 @@ public interface Metastore extends AutoCloseable {
    * {@link #compact} and {@link #admin()} are those of the whole store. Closing the view closes the
    * store.
    */
+  @CheckReturnValue
   default Metastore namespace(String prefix) {
     return Namespace.of(this, prefix);
   }

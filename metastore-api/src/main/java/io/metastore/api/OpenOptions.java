@@ -4,6 +4,7 @@ import static io.metastore.api.OptionsDraft.heap;
 import static java.util.Objects.requireNonNull;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.host.CheckReturnValue;
 import io.metastore.api.memory.MemoryBudget;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -28,6 +29,7 @@ import java.util.Optional;
  * @param memoryBytes memory budget of the store; see {@link #withMemory}
  * @param keyBytesMax length of the longest key that a put may have; 0 for no limit
  */
+@CheckReturnValue
 public record OpenOptions(
     Optional<Path> directory,
     String storage,

@@ -1,5 +1,6 @@
 package io.metastore.api;
 
+import io.metastore.api.host.CheckReturnValue;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -11,6 +12,7 @@ import java.util.OptionalLong;
  * @param lease the id of the lease to attach the key to, 0 for none; empty to keep the present one
  * @param returnsPrevious true if the result shall contain the entry that was replaced
  */
+@CheckReturnValue
 public record Put(Bytes key, Optional<Bytes> value, OptionalLong lease, boolean returnsPrevious)
     implements Operation {
   /** Returns an operation that writes a key, without a lease. */

@@ -1,5 +1,7 @@
 package io.metastore.api;
 
+import io.metastore.api.host.CheckReturnValue;
+
 /**
  * Read of one key or of a range of keys. {@code
  * Range.of(Keys.prefix("/app/")).limit(10).at(revision)} reads ten keys as they were at a revision.
@@ -13,6 +15,7 @@ package io.metastore.api;
  * @param consistency how recent the data must be
  * @param filter restricts the result to some of the keys by their revisions
  */
+@CheckReturnValue
 public record Range(
     Keys keys,
     long limit,

@@ -1,5 +1,7 @@
 package io.metastore.api;
 
+import io.metastore.api.host.CanIgnoreReturnValue;
+import io.metastore.api.host.CheckReturnValue;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -13,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * a second value of an option replaces the first. A value that is out of range, or contradicts
  * another, is an {@link IllegalArgumentException}.
  */
+@CheckReturnValue
 public final class RemoteSetup {
   private final ConnectOptions options;
   private final @Nullable Supplier<ConnectOptions.User> credentials;
@@ -92,6 +95,7 @@ public final class RemoteSetup {
    *
    * @throws io.metastore.api.error.RefusedException if {@code metastore-client} is missing
    */
+  @CanIgnoreReturnValue
   public Metastore connect() {
     return Providers.connect(this);
   }

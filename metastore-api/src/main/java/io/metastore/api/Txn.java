@@ -1,5 +1,6 @@
 package io.metastore.api;
 
+import io.metastore.api.host.CheckReturnValue;
 import java.util.List;
 
 /**
@@ -21,6 +22,7 @@ import java.util.List;
  * @param success the operations that run if all conditions hold
  * @param failure the operations that run if a condition does not hold
  */
+@CheckReturnValue
 public record Txn(List<Compare> compares, List<Operation> success, List<Operation> failure)
     implements Operation {
   /** Copies the lists. */

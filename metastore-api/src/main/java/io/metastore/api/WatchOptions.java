@@ -1,5 +1,7 @@
 package io.metastore.api;
 
+import io.metastore.api.host.CheckReturnValue;
+
 /**
  * Options of a watch, for example {@code WatchOptions.of(Keys.prefix("/app/")).from(revision +
  * 1).withPrevious()}. Immutable.
@@ -11,6 +13,7 @@ package io.metastore.api;
  * @param deletes true to deliver deletions
  * @param previous true to deliver the entry before each change as well
  */
+@CheckReturnValue
 public record WatchOptions(
     Keys keys, long startRevision, boolean puts, boolean deletes, boolean previous) {
   /** Returns options for all changes of these keys from now on. */

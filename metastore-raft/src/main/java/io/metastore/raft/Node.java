@@ -18,6 +18,7 @@ import io.metastore.core.message.PeerResponse;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
+import io.metastore.raft.options.TuningOptions;
 import io.metastore.raft.ratis.RatisClassPathCheck;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -195,6 +196,11 @@ public interface Node extends AutoCloseable {
    */
   default long memoryBytes() {
     return MemoryBudget.ofHeap().bytes();
+  }
+
+  /** Returns the size of the largest write that this member takes. The default is etcd's. */
+  default int requestBytesMax() {
+    return TuningOptions.DEFAULTS.limits().requestBytesMax();
   }
 
   /**

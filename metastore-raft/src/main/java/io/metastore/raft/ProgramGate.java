@@ -105,6 +105,14 @@ public final class ProgramGate {
     return node.views.state().revision();
   }
 
+  /**
+   * Returns true if the store has always been alone, although its options list other members. Until
+   * the member is ready, a true result may turn false.
+   */
+  public boolean ignoresItsList() {
+    return node.ignoredList.applies() && node.replication.ratis().isSoleVoter();
+  }
+
   /** Stops the member because of a failure. Does not wait. */
   public void fail(Throwable cause) {
     node.lifecycle.fail(cause);

@@ -77,6 +77,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   // Null with a fixed list of members, unless the member has just returned to it.
   private final @Nullable Autopilot autopilot;
   final ProgramGate programGate;
+  final IgnoredList ignoredList;
 
   // Only tests use these from outside.
   final ReplaceableEngine engine;
@@ -134,6 +135,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
         automatic == null
             ? null
             : new Autopilot(automatic, replication.piloted(), start.stranger());
+    ignoredList = new IgnoredList(options, directory.identity(), views);
     programGate = new ProgramGate(this);
     var unused = timerFailure.thenAccept(lifecycle::fail);
   }
@@ -167,6 +169,9 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
           }
         };
     lifecycle.start(listener, autopilot, forkTasks, () -> logStart(storedRevision));
+    if (!isInstance()) {
+      var unused = replication.ready().thenRun(ignoredList::warn);
+    }
   }
 
   private PeerService newPeerService() {
@@ -327,6 +332,11 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   @Override
   public long memoryBytes() {
     return memory.bytes();
+  }
+
+  @Override
+  public int requestBytesMax() {
+    return options.tuning().limits().requestBytesMax();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.metastore.api.backup;
 
+import io.metastore.api.host.CheckReturnValue;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.InvalidPathException;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable. A method throws an {@link IllegalArgumentException} if its value is out of range,
  * or does not apply to this kind of plan.
  */
+@CheckReturnValue
 public final class BackupPlan {
   private final URI target;
   private final Duration interval;

@@ -27,8 +27,6 @@ import java.util.Optional;
 
 /** Provider of the client port for a node that is embedded in another program. Thread-safe. */
 public final class EmbeddedFrontEnd implements FrontEndProvider {
-  private static final int REQUEST_BYTES_MAX = 1536 * 1024;
-
   /** The default of a server. */
   private static final int BCRYPT_COST = 10;
 
@@ -105,7 +103,7 @@ public final class EmbeddedFrontEnd implements FrontEndProvider {
             electionTimeout,
             requestTimeout,
             ClientFront.DRAIN,
-            REQUEST_BYTES_MAX,
+            node.requestBytesMax(),
             ConnectionLimits.defaults(),
             HttpOptions.defaults()),
         AuthOptions.defaults());

@@ -24,6 +24,7 @@ import io.metastore.core.tls.TrustOptions;
 import io.metastore.protocol.typed.TypedMetastore;
 import io.metastore.raft.InstalledEngines;
 import io.metastore.raft.Node;
+import io.metastore.raft.ProgramGate;
 import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.embedded.FrontEndProvider.FrontEnd;
 import io.metastore.raft.options.ClusterEntry;
@@ -204,11 +205,32 @@ public final class NodeProvider implements EmbeddedProvider {
       if (automatic.isEmpty() && isAlone(node, options.requestTimeout())) {
         awaitReady(node);
       }
+      if (automatic.isEmpty()) {
+        requireListedCluster(node, ofNode.member().dataDirectory());
+      }
       return new EmbeddedNode.Run(
           node, monitor, planned == null ? NO_FRONT_END : planned.open(node, monitor, options));
     } catch (StartException | InterruptedException | RuntimeException | Error e) {
       node.close();
       throw e;
+    }
+  }
+
+  /** Refuses a store that would stay alone, while its program takes it for a part of a cluster. */
+  private static void requireListedCluster(Node node, Path directory)
+      throws StartException, InterruptedException {
+    ProgramGate gate = ProgramGate.of(node);
+    if (gate.ignoresItsList()) {
+      awaitReady(node);
+    }
+    if (gate.ignoresItsList()) {
+      throw new StartException(
+          "the store in "
+              + directory
+              + " has always been alone, so it cannot found or join a cluster with other members."
+              + " To grow it, open it with only itself in the list: asMember(name, peerUrl, token)."
+              + " Then open each other member with an empty directory and joining(peerUrl)."
+              + " After that, all members may have the whole list");
     }
   }
 
@@ -259,7 +281,8 @@ public final class NodeProvider implements EmbeddedProvider {
     }
     String token = member.clusterToken();
     if (fixed
-        && member.equals(OpenOptions.Member.alone().withPeerTransport(member.peerTransport()))) {
+        && member.peerListen().getPort() == 0
+        && token.equals(OpenOptions.Member.alone().clusterToken())) {
       try {
         token = ClusterToken.of(directory, token);
       } catch (IOException e) {
@@ -276,11 +299,7 @@ public final class NodeProvider implements EmbeddedProvider {
             : member.tls().map(tls -> withPeers.withPeerTls(peerTls(tls))).orElse(withPeers),
         new EngineOptions(engine, options.storageSettings()),
         cluster(member, token),
-        TuningOptions.DEFAULTS
-            .withElections(
-                member.elections().heartbeatInterval(), member.elections().electionTimeout())
-            .withMemory(options.memoryBytes())
-            .withLimits(options.keyBytesMax(), options.requestTimeout()),
+        tuning(setup),
         new MaintenanceOptions(
             options.maintenance().history(),
             options.maintenance().revisions(),
@@ -288,6 +307,24 @@ public final class NodeProvider implements EmbeddedProvider {
             options.maintenance().autoDisarm()),
         ETCD_VERSION,
         NodeMetrics.NONE);
+  }
+
+  private static TuningOptions tuning(EmbeddedSetup setup) {
+    OpenOptions options = setup.options();
+    TuningOptions defaults = TuningOptions.DEFAULTS;
+    return new TuningOptions(
+        options.member().elections().heartbeatInterval(),
+        options.member().elections().electionTimeout(),
+        defaults.watchProgressInterval(),
+        defaults.leaseCheckpoints(),
+        defaults.tokenTtl(),
+        new TuningOptions.Limits(
+            defaults.limits().proposalQueueMax(),
+            setup.requestLimit().orElse(defaults.limits().requestBytesMax()),
+            setup.txnLimit().orElse(defaults.limits().txnOpsMax()),
+            options.keyBytesMax(),
+            options.requestTimeout()),
+        options.memoryBytes());
   }
 
   private static ClusterOptions cluster(OpenOptions.Member member, String token) {

@@ -324,6 +324,11 @@ public final class RatisServer implements AutoCloseable {
     return division().getRaftConf();
   }
 
+  /** Returns true if the newest configuration has one voter. */
+  public boolean isSoleVoter() {
+    return configuration().getAllPeers().size() == 1;
+  }
+
   /** Returns the leader's knowledge of the other members; empty if this member does not lead. */
   public Followers followers() {
     DivisionInfo info = division().getInfo();

@@ -52,6 +52,7 @@ final class StoreUpkeep {
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
 
   private final NodeOptions options;
+  private final DataDirectory directory;
   private final StoreFolders folders;
   private final boolean replica;
   private final MemoryBudget memory;
@@ -77,6 +78,7 @@ final class StoreUpkeep {
       LargeReplies replies,
       InstantSource clock) {
     this.options = options;
+    this.directory = directory;
     this.folders = directory.folders();
     this.replica = directory.identity().replica();
     this.memory = memory;
@@ -185,7 +187,7 @@ final class StoreUpkeep {
     } else {
       startWriters(scope, applyLoop, retention);
     }
-    new StoreMaintenance(store, log::status, views, quota, options.metrics())
+    new StoreMaintenance(store, log::status, views, quota, options.metrics(), directory)
         .start(options.maintenance(), contents, log::leadsReplicas, instance, scope);
   }
 

@@ -229,6 +229,11 @@ public final class DataDirectory implements AutoCloseable {
     abandoned = fresh;
   }
 
+  /** Returns true if the directory had no member before this start. */
+  public boolean isFresh() {
+    return fresh;
+  }
+
   /** Closes the directory after a failure, which gets the failure of the close as suppressed. */
   private void close(Exception failure) {
     try {

@@ -21,6 +21,7 @@ import io.metastore.core.quota.Quota;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.task.Ticks;
 import io.metastore.protocol.logging.LogLine;
+import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.options.MaintenanceOptions;
 import java.time.Duration;
 import java.util.Optional;
@@ -54,6 +55,7 @@ public final class StoreMaintenance {
   private final PublishedViews views;
   private final Quota quota;
   private final NodeMetrics metrics;
+  private final DataDirectory directory;
 
   /** Creates the maintenance without starting it. */
   public StoreMaintenance(
@@ -61,7 +63,9 @@ public final class StoreMaintenance {
       Supplier<ConsensusStatus> consensus,
       PublishedViews views,
       Quota quota,
-      NodeMetrics metrics) {
+      NodeMetrics metrics,
+      DataDirectory directory) {
+    this.directory = directory;
     this.store = store;
     this.consensus = consensus;
     this.views = views;
@@ -97,13 +101,14 @@ public final class StoreMaintenance {
   }
 
   private Optional<AutoCompaction> policy(MaintenanceOptions options) {
+    long sinceMicros = HistoryLimit.note(directory, options.compactionPeriod());
     if (options.compactionPeriod().isPositive()) {
       return Optional.of(
           new PeriodicCompaction(
               options.compactionPeriod(),
               views.state().revision(),
               System.nanoTime(),
-              new RecordedAges(views::acquire)));
+              new RecordedAges(views::acquire, sinceMicros)));
     }
     return options.compactionRevisions() > 0
         ? Optional.of(new RevisionCompaction(options.compactionRevisions()))

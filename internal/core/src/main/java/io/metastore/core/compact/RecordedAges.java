@@ -16,10 +16,17 @@ import java.util.function.Supplier;
  */
 public final class RecordedAges implements PeriodicCompaction.Past {
   private final Supplier<PublishedView> views;
+  private final long sinceMicros;
 
   /** Creates a search in the newest published views, which it closes. */
   public RecordedAges(Supplier<PublishedView> views) {
+    this(views, 0);
+  }
+
+  /** Creates a search that finds no revision from before a time, in microseconds since 1970. */
+  public RecordedAges(Supplier<PublishedView> views, long sinceMicros) {
     this.views = views;
+    this.sinceMicros = sinceMicros;
   }
 
   @Override
@@ -31,7 +38,7 @@ public final class RecordedAges implements PeriodicCompaction.Past {
       for (int i = 0; i < steps && origins.timeMicros(revision) > stepMicros; i++) {
         revision = origins.firstAfter(origins.timeMicros(revision) - stepMicros) - 1;
       }
-      boolean found = origins.timeMicros(revision) > stepMicros;
+      boolean found = origins.timeMicros(revision) > Math.max(stepMicros, sinceMicros);
       return found && revision > view.compactedRevision()
           ? OptionalLong.of(revision)
           : OptionalLong.empty();

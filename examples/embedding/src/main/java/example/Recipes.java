@@ -10,6 +10,7 @@ import io.metastore.api.Put;
 import io.metastore.api.Txn;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
 
 /** Program that uses the common recipes. The argument is the store's directory. */
 public final class Recipes {
@@ -37,8 +38,11 @@ public final class Recipes {
         store.txn(Txn.when(lock.stillHeld()).then(Put.of("/report", token)));
       }
 
-      try (Election.Leadership leader = store.election("/leader").withTtl(TTL).campaign("me")) {
-        System.out.println("leading " + leader.isLeading());
+      Election election = store.election("/leader").withTtl(TTL);
+      CountDownLatch elected = new CountDownLatch(1);
+      try (var me = election.join("me", term -> elected.countDown(), () -> {})) {
+        elected.await();
+        System.out.println("leading " + me.isLeading());
       }
 
       try (FairSemaphore.Permit permit = store.semaphore("/permits/export", 3).acquire()) {

@@ -165,6 +165,18 @@ final class ContenderQueue {
     return awaitFront(new Contender(store, prefix, lease, claim, value, start, nanos));
   }
 
+  /** Grants a lease with the queue's TTL. */
+  Lease newLease() {
+    return store.lease(ttl);
+  }
+
+  /** Waits without a limit until the place is at the front, on a lease that ends with the place. */
+  Front awaitFrontOwning(Lease lease, Bytes value) {
+    return awaitFront(
+            new Contender(store, prefix, lease, null, value, System.nanoTime(), Long.MAX_VALUE))
+        .orElseThrow();
+  }
+
   private Optional<Front> awaitFront(Contender contender) {
     return RecipeSession.of(store).whileOpen(contender, () -> advanceOrLeave(contender));
   }

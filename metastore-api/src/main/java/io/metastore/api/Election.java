@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +36,7 @@ public final class Election {
 
   /** Leadership of the winner. It lasts until it is closed or lost. Thread-safe. */
   public static final class Leadership extends HeldPlace {
-    private Leadership(ContenderQueue.Front front) {
+    Leadership(ContenderQueue.Front front) {
       super(front);
       // leader() and observe() show the key and its lease to every client.
       front.keyShown().set(true);
@@ -175,6 +176,23 @@ public final class Election {
   @CheckReturnValue
   public Election withTtl(Duration ttl) {
     return new Election(store, queue.withTtl(ttl));
+  }
+
+  /**
+   * Adds a candidate that stays in the election until it is closed. Returns at once, also while the
+   * store is down. The two callbacks alternate, on a thread of the candidate. What they throw is
+   * logged.
+   *
+   * @param value the value that other clients see for this leader
+   * @param onElected gets each leadership, which goes on when the callback returns. A callback that
+   *     still runs at a loss or a close is interrupted. If it throws, or if the leadership is
+   *     closed, the candidate resigns and queues again
+   * @param onDeposed runs when that leadership has ended in any way, and {@code onElected} has
+   *     returned. A paused program cannot be told in time, so writes still need {@link
+   *     Leadership#stillLeading()}
+   */
+  public ElectionCandidate join(String value, Consumer<Leadership> onElected, Runnable onDeposed) {
+    return ElectionCandidate.start(queue, bytes(value), onElected, onDeposed);
   }
 
   /**

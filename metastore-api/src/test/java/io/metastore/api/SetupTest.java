@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.host.CheckReturnValue;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -178,6 +181,39 @@ final class SetupTest {
     for (String text :
         List.of(" ", "s3:b", "s3:/b", "s3//b", "s3://a b", "\"s3://b\"", "~/b", "s3://k:a/b@c")) {
       assertThrows(IllegalArgumentException.class, () -> BackupPlan.parseTarget(text), text);
+    }
+  }
+
+  @Test
+  void methodsThatReturnAChangedCopyAreMarkedForTools() {
+    for (Class<?> type :
+        List.of(
+            EmbeddedSetup.class,
+            RemoteSetup.class,
+            OpenOptions.class,
+            ConnectOptions.class,
+            AutoCluster.class,
+            BackupPlan.class,
+            Put.class,
+            Delete.class,
+            Range.class,
+            Txn.class,
+            WatchOptions.class,
+            Metastore.class,
+            Lock.class,
+            Election.class,
+            FairSemaphore.class,
+            FairReadWriteLock.class,
+            Barrier.class,
+            InstanceRegistry.class)) {
+      for (Method method : type.getMethods()) {
+        if (method.getReturnType() == type && !Modifier.isStatic(method.getModifiers())) {
+          assertTrue(
+              type.isAnnotationPresent(CheckReturnValue.class)
+                  || method.isAnnotationPresent(CheckReturnValue.class),
+              method::toString);
+        }
+      }
     }
   }
 }

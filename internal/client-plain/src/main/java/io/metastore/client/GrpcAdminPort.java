@@ -202,7 +202,8 @@ record GrpcAdminPort(ConnectionGuard guard, ConnectOptions options) implements A
     return auth("UserChangePassword", to, timeout)
         .thenRun(
             () ->
-                connection
+                guard
+                    .connection()
                     .session()
                     .ifPresent(own -> own.passwordChanged(to.getName(), to.getPassword())));
   }

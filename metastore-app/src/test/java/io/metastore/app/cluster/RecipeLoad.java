@@ -57,6 +57,7 @@ final class RecipeLoad implements AutoCloseable {
   private final HoldHistory permits;
   private final HoldHistory sides;
   private final BarrierHistory rounds;
+  private final CandidateLoad candidates;
   private final List<Metastore> stores = new ArrayList<>();
   private final List<Link> links = new ArrayList<>();
   private final List<PrefixCache> caches = new ArrayList<>();
@@ -83,6 +84,7 @@ final class RecipeLoad implements AutoCloseable {
     sides = new HoldHistory(prefix + "sides", 1);
     counts = new CountHistory(prefix + "counter");
     rounds = new BarrierHistory(prefix + "barrier", PARTIES);
+    candidates = new CandidateLoad(prefix + "election");
   }
 
   /** Opens the caches, and compacts changes that one of them has missed. */
@@ -152,6 +154,7 @@ final class RecipeLoad implements AutoCloseable {
     for (Metastore store : stores.subList(0, CLIENTS)) {
       threads.repeat(() -> lockOnce(store));
       threads.repeat(() -> permitOnce(store));
+      candidates.join(store, TTL);
       // In a namespace, whose keys the checks find under their whole names.
       Metastore view = store.namespace(prefix);
       threads.repeat(() -> sideOnce(view));
@@ -327,6 +330,7 @@ final class RecipeLoad implements AutoCloseable {
             sides.reads() > Math.max(1, reads)
                 && sides.size() - sides.reads() > Math.max(1, writes));
     cluster.await("a round passes the barrier", () -> rounds.wholeRounds() > wholeRounds);
+    candidates.end(cluster);
     stop.countDown();
     threads.join();
     long revision = Await.answer("a write", () -> write(stores.getFirst())).revision();
@@ -347,6 +351,7 @@ final class RecipeLoad implements AutoCloseable {
     permits.check(events);
     sides.check(events);
     rounds.check(events);
+    candidates.check(events);
     List<Event> all = new ArrayList<>(compacted);
     all.addAll(events);
     views.forEach(view -> view.check(all));

@@ -1,0 +1,138 @@
+package io.metastore.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.Delete;
+import io.metastore.api.Election;
+import io.metastore.api.ElectionCandidate;
+import io.metastore.api.Keys;
+import io.metastore.api.Metastore;
+import io.metastore.api.Range;
+import io.metastore.testkit.Await;
+import io.metastore.testkit.network.Link;
+import io.metastore.testkit.network.LinkFault;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests of the candidate that stays in an election. */
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class ElectionCandidateTest {
+  private final Metastore store = Patient.openServer();
+  private final Election election = store.election("/leader");
+  private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  private ElectionCandidate join(Election in, String name) {
+    return in.join(name, term -> calls.add("+" + name), () -> calls.add("-" + name));
+  }
+
+  private void expect(String... expected) throws InterruptedException {
+    for (String call : expected) {
+      assertEquals(call, calls.poll(1, TimeUnit.MINUTES));
+    }
+  }
+
+  private void awaitQueue(int length) {
+    Await.until(
+        "a queue of " + length,
+        () -> store.range(Range.of(Keys.prefix("/leader/"))).count() == length);
+  }
+
+  @Test
+  void leaderIsToldBeforeTheNextOneWins() throws Exception {
+    ElectionCandidate first = join(election, "a");
+    expect("+a");
+    try (ElectionCandidate second = join(election, "b")) {
+      awaitQueue(2);
+      assertTrue(first.isLeading());
+      assertFalse(second.isLeading());
+      join(election, "c").close();
+      first.close();
+      expect("-a", "+b");
+      assertFalse(first.isLeading());
+      second.leadership().orElseThrow().close();
+      expect("-b", "+b");
+      store.close();
+      expect("-b");
+    }
+  }
+
+  @Test
+  void lossInterruptsABusyLeaderWhichThenWinsAgain() throws Exception {
+    Consumer<Election.Leadership> work =
+        term -> {
+          calls.add("+");
+          while (!Thread.interrupted()) {
+            LockSupport.park();
+          }
+        };
+    try (ElectionCandidate busy = election.join("a", work, () -> calls.add("-"))) {
+      expect("+");
+      store.delete(Delete.of(Keys.one(busy.leadership().orElseThrow().key())));
+      expect("-", "+");
+    }
+    expect("-");
+    assertEquals(List.of(), store.leases());
+  }
+
+  @Test
+  void failingLeaderResignsAndACallbackMayCloseItsCandidate() throws Exception {
+    CompletableFuture<ElectionCandidate> self = new CompletableFuture<>();
+    AtomicInteger terms = new AtomicInteger();
+    Consumer<Election.Leadership> work =
+        term -> {
+          switch (terms.incrementAndGet()) {
+            case 1 -> throw new IllegalStateException("of this test");
+            case 2 -> throw new StackOverflowError("of this test");
+            default -> self.join().close();
+          }
+        };
+    self.complete(election.join("a", work, () -> calls.add("-")));
+    expect("-", "-", "-");
+    self.join().close();
+    assertEquals(3, terms.get());
+    assertEquals(List.of(), store.leases());
+  }
+
+  @Test
+  @Tag("long")
+  void waiterQueuesAgainAfterAnOutageBeyondItsTtl() throws Exception {
+    InetAddress local = InetAddress.getLoopbackAddress();
+    try (Link link =
+            Link.open(
+                new InetSocketAddress(local, 0),
+                new InetSocketAddress(local, store.endpoints().getFirst().getPort()));
+        Metastore client = Metastore.connect("http://127.0.0.1:" + link.address().getPort())) {
+      Election.Leadership other = election.campaign("other");
+      ElectionCandidate waiter =
+          join(client.election("/leader").withTtl(Duration.ofSeconds(2)), "a");
+      awaitQueue(2);
+      link.setFault(new LinkFault.Cut());
+      awaitQueue(1);
+      other.close();
+      link.setFault(new LinkFault.None());
+      expect("+a");
+      waiter.close();
+      expect("-a");
+    }
+  }
+}

@@ -344,12 +344,14 @@ public final class EmbeddedSetup {
 
   /** Returns the size of {@link #withRequestLimit}; empty by default. */
   public OptionalInt requestLimit() {
-    return values.requestBytesMax;
+    return values.requestBytesMax == 0
+        ? OptionalInt.empty()
+        : OptionalInt.of(values.requestBytesMax);
   }
 
   /** Returns the number of {@link #withTxnLimit}; empty by default. */
   public OptionalInt txnLimit() {
-    return values.txnOpsMax;
+    return values.txnOpsMax == 0 ? OptionalInt.empty() : OptionalInt.of(values.txnOpsMax);
   }
 
   private Member member() {

@@ -126,6 +126,7 @@ public final class InstanceRegistry {
     private final Thread thread;
     // Written by the thread only, once that runs. Null until an attempt has succeeded.
     private volatile @Nullable Entry entry;
+    private volatile boolean closed;
 
     private Registration(
         Metastore store,
@@ -171,7 +172,9 @@ public final class InstanceRegistry {
 
     private void keep() {
       try {
-        boolean open = true;
+        // An interrupt that a failure has left behind is no close.
+        boolean unused = Thread.interrupted();
+        boolean open = !closed;
         while (open && (entry == null || entry.tenure().awaitLost(Long.MAX_VALUE))) {
           open = enterAgain();
         }
@@ -227,6 +230,7 @@ public final class InstanceRegistry {
      */
     @Override
     public void close() {
+      closed = true;
       thread.interrupt();
       stopped.join();
       Entry last = entry;

@@ -4,7 +4,6 @@ import io.metastore.api.backup.BackupPlan;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +15,9 @@ final class SetupDraft {
   boolean needsPeers;
   List<BackupPlan> backups = List.of();
   @Nullable Duration finalizeAfter;
-  OptionalInt requestBytesMax = OptionalInt.empty();
-  OptionalInt txnOpsMax = OptionalInt.empty();
+  // Both are 0 for the default.
+  int requestBytesMax;
+  int txnOpsMax;
 
   SetupDraft(OpenOptions options) {
     this.options = options;
@@ -69,11 +69,11 @@ final class SetupDraft {
     }
   }
 
-  static OptionalInt limit(String name, int value, int min, int max) {
+  static int limit(String name, int value, int min, int max) {
     if (value < min || value > max) {
       throw new IllegalArgumentException(
           name + " must be from " + min + " to " + max + ": " + value);
     }
-    return OptionalInt.of(value);
+    return value;
   }
 }

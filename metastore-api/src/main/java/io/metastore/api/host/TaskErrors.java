@@ -1,6 +1,7 @@
 package io.metastore.api.host;
 
 import java.lang.System.Logger.Level;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -29,10 +30,14 @@ public final class TaskErrors {
   @SuppressWarnings("UnusedVariable") // The write keeps the compiler from removing an allocation.
   private static volatile byte @Nullable [][] probe;
 
+  // While the heap is full, each allocation costs whole collections. So one thread tries for all.
+  private static final AtomicInteger PROBERS = new AtomicInteger();
+  private static volatile boolean full;
+
   static {
     // The first use of a class needs memory, too.
     pause(0);
-    probeHeap();
+    hasRoom(1);
     handle(new Error(), failure -> {});
   }
 
@@ -54,11 +59,29 @@ public final class TaskErrors {
   /** Waits up to ten seconds until the heap has room, and returns true if it has. */
   public static boolean awaitRoom() {
     for (int i = 0; i < PAUSES_MAX; i++) {
-      try {
-        allocate(ROOM_PARTS);
+      if (hasRoom(ROOM_PARTS)) {
         return true;
-      } catch (OutOfMemoryError full) {
-        pause(PAUSE_NANOS);
+      }
+    }
+    return false;
+  }
+
+  /** Returns false after a pause if the heap lacks room. */
+  private static boolean hasRoom(int parts) {
+    boolean first = PROBERS.compareAndSet(0, 1);
+    try {
+      if (first || !full) {
+        allocate(parts);
+        full = false;
+        return true;
+      }
+      pause(PAUSE_NANOS);
+    } catch (OutOfMemoryError e) {
+      full = true;
+      pause(PAUSE_NANOS);
+    } finally {
+      if (first) {
+        PROBERS.set(0);
       }
     }
     return false;
@@ -97,6 +120,8 @@ public final class TaskErrors {
           if (System.nanoTime() - reportDueNanos >= 0) {
             reportDueNanos = System.nanoTime() + REPORT_INTERVAL_NANOS;
             handle(e, report);
+          } else if (e instanceof OutOfMemoryError) {
+            awaitRoom();
           }
         }
       }

@@ -169,7 +169,7 @@ public final class RatisServer implements AutoCloseable {
       server.start();
       stateMachine.follow(built.division());
       PrivateAccess.stopPauseMonitor(server);
-      threads.watchWriter(built.division().getRaftLog());
+      threads.watch(built.division().getRaftLog());
       ConfigurationChanges.resume(built.division());
     } catch (IOException | RuntimeException | Error e) {
       running = null;

@@ -40,8 +40,9 @@ final class RatisThreads extends ThreadGroup {
     ProcessSettings.load();
   }
 
-  /** Also reports the end of a log's writer, which is in no group. */
-  void watchWriter(RaftLog log) {
+  /** Also reports the end of a log's threads, which are not in this group. */
+  void watch(RaftLog log) {
+    PrivateAccess.evictionThread(log).setUncaughtExceptionHandler(this);
     Throwable failure = new IllegalStateException("the writer of the log has failed");
     PrivateAccess.onWriterFailure(log, () -> TaskErrors.handle(failure, ended));
   }

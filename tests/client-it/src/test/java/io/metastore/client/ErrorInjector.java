@@ -14,6 +14,7 @@ import com.sun.jdi.request.EventRequest;
 import com.sun.jdi.request.MethodEntryRequest;
 import io.metastore.testkit.ShortJvm;
 import io.metastore.testkit.TestThread;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,8 @@ final class ErrorInjector implements AutoCloseable {
   private final Process process;
   private final VirtualMachine machine;
   private final Set<ThreadReference> hit = ConcurrentHashMap.newKeySet();
+
+  private final Map<ThreadReference, List<EventRequest>> requests = new ConcurrentHashMap<>();
   private final String main;
 
   /** Starts a class whose static field {@code ERROR} has the error. */
@@ -76,14 +79,23 @@ final class ErrorInjector implements AutoCloseable {
     return names;
   }
 
-  /** Lets a thread's next call fail. */
+  /** Lets a thread's next call fail. The JVM then also interrupts the thread. */
   void arm(ThreadReference thread) {
+    List<EventRequest> own = new ArrayList<>();
     for (String classes : CLASSES) {
       MethodEntryRequest request = machine.eventRequestManager().createMethodEntryRequest();
       request.addThreadFilter(thread);
       request.addClassFilter(classes);
       request.setSuspendPolicy(EventRequest.SUSPEND_EVENT_THREAD);
-      request.enable();
+      own.add(request);
+    }
+    requests.put(thread, own);
+    try {
+      thread.suspend();
+      own.forEach(EventRequest::enable);
+      thread.resume();
+    } catch (IllegalThreadStateException | ObjectCollectedException e) {
+      // It has ended meanwhile.
     }
   }
 
@@ -96,7 +108,9 @@ final class ErrorInjector implements AutoCloseable {
       while (true) {
         EventSet events = machine.eventQueue().remove();
         if (events.eventIterator().next() instanceof LocatableEvent entry) {
-          entry.request().disable();
+
+          // A thread with any request stays slow.
+          requests.getOrDefault(entry.thread(), List.of()).forEach(EventRequest::disable);
           if (hit.add(entry.thread())) {
             ClassType program = (ClassType) machine.classesByName(main).getFirst();
             entry.thread().stop((ObjectReference) program.getValue(program.fieldByName("ERROR")));

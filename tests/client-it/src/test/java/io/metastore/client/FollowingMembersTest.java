@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
+import io.metastore.api.RemoteSetup;
 import io.metastore.api.Watch;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.core.message.AuthStatusRequest;
@@ -205,6 +206,33 @@ final class FollowingMembersTest {
       Await.answer("a get", () -> store.get("k"));
       Await.until("a second search", () -> given.count(MemberListRequest.class) > 1);
       assertEquals(List.of(), List.copyOf(other.accepted));
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void connectionAfterAnErrorKnowsTheMembersOfTheFormerOne() throws IOException {
+    FakeMember old = start(1);
+    FakeMember next = start(1);
+    advertise(old.url(), next.url());
+    try (ConnectionGuard guard = new ConnectionGuard(RemoteSetup.of(following(old)))) {
+      ClusterConnection first = guard.connection();
+      Await.until("both members", () -> first.urls().size() == 2);
+      old.close();
+      first.execute(
+          () -> {
+            throw new StackOverflowError("of this test");
+          });
+      Await.until("a new connection", () -> !guard.connection().equals(first));
+      var unused =
+          RetryingCall.send(
+                  guard.connection(),
+                  EtcdMethods.PUT,
+                  PutRequest.getDefaultInstance(),
+                  Duration.ofMinutes(1),
+                  Integer.MAX_VALUE)
+              .join();
+      assertEquals(1, next.count(PutRequest.class));
     }
   }
 }

@@ -20,9 +20,11 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,6 +38,8 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 final class HostProgram {
   /** Read by {@link ErrorInjector}. */
+  @SuppressWarnings(
+      "StaticAssignmentOfThrowable") // A debugger cannot create it in a waiting thread.
   static final Error ERROR = new StackOverflowError("of this test");
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -79,6 +83,14 @@ final class HostProgram {
     Await.until("the candidate", candidate::isLeading);
   }
 
+  private void close() {
+    try {
+      store.close();
+    } catch (IllegalStateException e) {
+      System.out.println("a failed member has not closed cleanly: " + e);
+    }
+  }
+
   private static List<HostProgram> open() {
     Map<String, URI> members = new TreeMap<>();
     List.of("a", "b")
@@ -98,6 +110,22 @@ final class HostProgram {
         Metastore.remote(a.endpoints().getFirst().toString()).withRequestTimeout(TIMEOUT).connect();
     return List.of(
         new HostProgram(client, "client"), new HostProgram(a, "a"), new HostProgram(b, "b"));
+  }
+
+  /** Wakes the threads that accept connections. */
+  private static void knock(Metastore client) {
+    List<URI> ports = new ArrayList<>(client.endpoints());
+    Await.answer("the members", () -> client.admin().members())
+        .forEach(member -> ports.addAll(member.peerUrls()));
+    ports.forEach(port -> Await.until("the port " + port, () -> accepts(port)));
+  }
+
+  private static boolean accepts(URI port) {
+    try (Socket socket = new Socket(port.getHost(), port.getPort())) {
+      return socket.isConnected();
+    } catch (IOException closed) {
+      return false;
+    }
   }
 
   private static void fillHeap() {
@@ -127,12 +155,19 @@ final class HostProgram {
         fillHeap();
       }
       if (command.equals("reopen")) {
-        users.forEach(user -> user.store.close());
+        users.forEach(HostProgram::close);
         users = open();
+      }
+      if (command.equals("await the failure")) {
+        Metastore member = users.get(1).store;
+        Await.until("the failure", () -> member.failure().isPresent());
+        System.out.println("> reported");
+        continue;
       }
       Metastore first = users.getFirst().store;
       Await.answer("a deletion", () -> first.delete(Delete.of(Keys.prefix("/own/"))));
       users.forEach(HostProgram::check);
+      knock(first);
       System.out.println(
           users.stream().anyMatch(user -> user.watch.outcome().isPresent())
               ? "> reported"

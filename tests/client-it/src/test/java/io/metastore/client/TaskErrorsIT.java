@@ -9,6 +9,7 @@ import io.metastore.testkit.Await;
 import io.metastore.testkit.ShortJvm;
 import io.metastore.testkit.TestThread;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -29,7 +30,7 @@ final class TaskErrorsIT {
   /** Threads that end by themselves, and the one that runs only when its member stops. */
   private static final Pattern BRIEF =
       Pattern.compile(
-          ".*(action|reply|scan-|list-|-thread|groupManagement|Election|founder|arrival|admission|shutdown).*");
+          ".*(/action|reply|scan-|list-|-thread|groupManagement|Election|founder|arrival|admission|shutdown).*");
 
   private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
   @TempDir private Path folder;
@@ -61,8 +62,9 @@ final class TaskErrorsIT {
   void everythingWorksAfterAFullHeap() throws Exception {
     List<String> command =
         ShortJvm.command(
-            "-Xmx96m",
+            "-Xmx64m",
             "-XX:+UseG1GC",
+            "-XX:-UseGCOverheadLimit",
             "-Djava.io.tmpdir=" + folder,
             "-cp",
             System.getProperty("java.class.path"),
@@ -105,12 +107,26 @@ final class TaskErrorsIT {
     List<ThreadReference> victims = threads(injector, Pattern.quote(kind));
     System.out.println("error in " + victims.size() + " of " + kind);
     victims.forEach(injector::arm);
+    if (kind.equals("a/embedded/restart")) {
+      assertEquals("> reported", ask(program, "await the failure"));
+      assertEquals("> works", ask(program, "reopen"));
+      return;
+    }
     assertTrue(ask(program, "check").startsWith("> "), kind);
     // A task that still waits gets the error in place of its InterruptedException.
     threads(injector, Pattern.quote(kind)).stream()
         .filter(one -> victims.contains(one) && !injector.wasHit(one))
         .forEach(ThreadReference::interrupt);
-    Await.until("an error in " + kind, () -> victims.stream().anyMatch(injector::wasHit));
+    Await.until(
+        "an error in " + kind,
+        () ->
+            victims.stream().anyMatch(injector::wasHit)
+                || Collections.disjoint(victims, injector.threads().keySet()));
+    if (victims.stream().noneMatch(injector::wasHit)) {
+      // They have ended by themselves, as at an election.
+      inject(injector, kind);
+      return;
+    }
     String answer = ask(program, "check");
     if (kind.equals("metastore-watch-listener")) {
       assertEquals("> reported", answer);

@@ -4,6 +4,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchResponse;
+import org.slf4j.LoggerFactory;
 
 /**
  * Client side of a watch stream, implemented by a front end. {@link #send}, {@link
@@ -26,8 +27,17 @@ public interface WatchReceiver {
   /** Called before {@link #end} for a watch that has received all its events before a revision. */
   default void resumableAt(long watchId, long revision) {}
 
-  /** Called when the stream has closed because a response was not sent. No further calls follow. */
-  default void aborted() {}
+  /**
+   * Called when the stream has closed because a response was not sent. By default it ends, so that
+   * its client resumes.
+   */
+  default void aborted() {
+    try {
+      end(ErrorCode.STOPPED);
+    } catch (RuntimeException | OutOfMemoryError e) {
+      LoggerFactory.getLogger(WatchReceiver.class).debug("the receiver has failed, too", e);
+    }
+  }
 
   /** Called when the server has ended the stream. No further calls follow. */
   void end(ErrorCode reason);

@@ -38,7 +38,7 @@ record RetriedTask(TaskScope.Task body, BooleanSupplier cancelled, boolean onlyD
           throw e;
         }
         // Before the report: a task also fails because its member closes, and is then cancelled.
-        TaskScope.pause(PAUSE.toNanos());
+        pause();
         if (System.nanoTime() - reportDueNanos >= 0) {
           reportDueNanos = System.nanoTime() + REPORT_INTERVAL.toNanos();
           LogLine.error(LOG)
@@ -48,6 +48,18 @@ record RetriedTask(TaskScope.Task body, BooleanSupplier cancelled, boolean onlyD
               .log("background task failed, and starts again");
         }
       }
+    }
+  }
+
+  private void pause() throws InterruptedException {
+    try {
+      TaskScope.pause(PAUSE.toNanos());
+    } catch (InterruptedException e) {
+      // An interrupt that the failure has left behind is no cancellation.
+      if (cancelled.getAsBoolean()) {
+        throw e;
+      }
+      TaskScope.pause(PAUSE.toNanos());
     }
   }
 

@@ -61,6 +61,8 @@ final class TypedWatch implements Watch {
 
   // Set by the reader. It runs without the lock.
   private volatile Runnable onActivity = () -> {};
+  // True if that action has failed, and so runs again at any response.
+  private volatile boolean unreported;
 
   private final boolean fromNow;
   private final boolean fragments;
@@ -273,8 +275,10 @@ final class TypedWatch implements Watch {
   /** Runs the reader's action, whose failure would otherwise end all watches of the stream. */
   private void reportActivity() {
     try {
+      unreported = false;
       onActivity.run();
     } catch (RuntimeException | Error e) {
+      unreported = true;
       TaskErrors.handle(e, actionFailed);
     }
   }
@@ -366,7 +370,9 @@ final class TypedWatch implements Watch {
         TypedWatch.this.end(outcomeOf(response));
       } else {
         receive(response);
-        if (response.getEventsCount() > 0 || (response.getCreated() && reconnections() > 0)) {
+        if (unreported
+            || response.getEventsCount() > 0
+            || (response.getCreated() && reconnections() > 0)) {
           reportActivity();
         }
       }

@@ -170,6 +170,7 @@ final class Lifecycle {
     }
     stopRequested.join();
     try {
+      // On a full heap the steps would fail, or miss their deadlines.
       if (outcome.isCompletedExceptionally()) {
         TaskErrors.awaitRoom();
       }

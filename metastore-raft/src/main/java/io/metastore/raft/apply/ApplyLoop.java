@@ -1,5 +1,6 @@
 package io.metastore.raft.apply;
 
+import io.metastore.api.host.TaskErrors;
 import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.apply.Commit;
 import io.metastore.core.apply.StateMachine;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +54,7 @@ public final class ApplyLoop implements AutoCloseable {
    * Runs the stage until it is closed. Any failure ends it, because the store may be half changed.
    */
   public void run() throws IOException, InterruptedException {
+    Consumer<Throwable> endAgain = failure -> end();
     try {
       boolean last = false;
       while (!last) {
@@ -61,9 +64,18 @@ public final class ApplyLoop implements AutoCloseable {
         queue.pollBatch().ifPresent(this::maintain);
       }
     } finally {
-      queue.closeAndDrain().forEach(change -> change.done().complete(false));
-      ended.complete(null);
+      try {
+        end();
+      } catch (OutOfMemoryError e) {
+        // The close of the log waits for this end.
+        TaskErrors.handle(e, endAgain);
+      }
     }
+  }
+
+  private void end() {
+    queue.closeAndDrain().forEach(change -> change.done().complete(false));
+    ended.complete(null);
   }
 
   /** The stage runs when the log has committed more, when maintenance waits, and at the close. */

@@ -4,6 +4,7 @@ import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.Pace;
+import io.metastore.core.task.Signals;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import java.time.Duration;
@@ -46,7 +47,7 @@ public final class Flusher {
   private final PublishedViews views;
   private final AtomicLong unflushedBytes = new AtomicLong();
   private final AtomicLong loggedBytes = new AtomicLong();
-  private final Semaphore due = new Semaphore(0);
+  private final Semaphore due = new Signals();
   // Never goes back.
   private final AtomicReference<StoreState> flushed;
   private volatile long lastFlushNanos;

@@ -1,6 +1,7 @@
 package io.metastore.raft.apply;
 
 import io.metastore.api.storage.StorageException;
+import io.metastore.core.task.Signals;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -16,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreDamage {
   private final AtomicReference<@Nullable StorageException> known = new AtomicReference<>();
-  private final Semaphore findings = new Semaphore(0);
-  private final Semaphore suspicions = new Semaphore(0);
+  private final Semaphore findings = new Signals();
+  private final Semaphore suspicions = new Signals();
 
   /** Records a failure, if it is the first one that proves damage. */
   void failed(StorageException failure) {

@@ -1,6 +1,7 @@
 package io.metastore.raft.directory;
 
 import io.metastore.api.storage.StorageException;
+import io.metastore.core.task.Signals;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.options.FileErrors;
@@ -39,7 +40,7 @@ public final class LogMark implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofMillis(100);
 
   private final Path file;
-  private final Semaphore due = new Semaphore(0);
+  private final Semaphore due = new Signals();
   private final ReentrantLock writing = new ReentrantLock();
   // Written by the one thread that reports commits, in order.
   private volatile long committed = NONE;

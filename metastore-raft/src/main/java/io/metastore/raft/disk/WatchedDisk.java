@@ -1,5 +1,6 @@
 package io.metastore.raft.disk;
 
+import io.metastore.core.task.Signals;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -69,7 +70,7 @@ public final class WatchedDisk {
   private final String name;
   private final Path path;
   private final Set<Call> running = ConcurrentHashMap.newKeySet();
-  private final Semaphore probeDue = new Semaphore(0);
+  private final Semaphore probeDue = new Signals();
   // Start of the call with which the disk stalled; null while it works. Written by the watching
   // task, like the fields below.
   private volatile @Nullable Long stalledSince;

@@ -3,6 +3,7 @@ package io.metastore.raft.incarnation;
 import io.metastore.core.message.IncarnationState;
 import io.metastore.core.message.Introduction;
 import io.metastore.core.message.LogStanding;
+import io.metastore.core.task.Signals;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.DataDirectory;
@@ -59,7 +60,7 @@ public final class AdmissionRounds {
   private final PeerHandshake handshake;
   // All addresses that this incarnation has heard of.
   private final Set<String> addresses = ConcurrentHashMap.newKeySet();
-  private final Semaphore wake = new Semaphore(0);
+  private final Semaphore wake = new Signals();
   // True if a request has shown that the cluster is in use.
   private volatile boolean contacted;
   // Of the task: the last remedy that it has logged.

@@ -4,6 +4,7 @@ import io.metastore.core.message.LastEntry;
 import io.metastore.core.message.LeaderHistory;
 import io.metastore.core.message.Leadership;
 import io.metastore.core.message.LogStanding;
+import io.metastore.core.task.Signals;
 import io.metastore.core.task.Ticks;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,7 +30,7 @@ public final class Leaderships {
 
   private final Incarnation incarnation;
   private final LocalLog log;
-  private final Semaphore changed = new Semaphore(0);
+  private final Semaphore changed = new Signals();
   private final ReentrantLock lock = new ReentrantLock();
   // Written under the lock. In the order of their terms.
   private volatile List<Leadership> known;

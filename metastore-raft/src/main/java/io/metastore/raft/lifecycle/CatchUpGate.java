@@ -5,6 +5,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.task.ScopeTimer;
+import io.metastore.core.task.Signals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -56,7 +57,7 @@ public final class CatchUpGate implements AutoCloseable {
   private final long promptNanos;
   private final ScopeTimer timer;
   private final ReplicaLag replicaLag;
-  private final Semaphore wake = new Semaphore(0);
+  private final Semaphore wake = new Signals();
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, like the next two fields.
   private final Set<CompletableFuture<Void>> waiting = new LinkedHashSet<>();

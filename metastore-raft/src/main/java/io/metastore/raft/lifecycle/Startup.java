@@ -8,6 +8,7 @@ import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.Member;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.quota.Alarms;
+import io.metastore.core.task.Signals;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.log.LogReader;
@@ -53,7 +54,7 @@ public final class Startup implements AutoCloseable {
   private final LogReader entries;
   private final BooleanSupplier intact;
   // Has a permit while a fall behind is not yet recorded.
-  private final Semaphore behind = new Semaphore(0);
+  private final Semaphore behind = new Signals();
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
   /**

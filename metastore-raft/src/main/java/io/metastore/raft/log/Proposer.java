@@ -16,6 +16,7 @@ import io.metastore.core.fair.Ticket;
 import io.metastore.core.lease.DecisionReview;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.task.ScopeTimer;
+import io.metastore.core.task.Signals;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.task.Ticks;
 import java.time.Duration;
@@ -82,7 +83,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   private final Map<Long, Batch> batches = new ConcurrentHashMap<>();
   private final CountDownLatch closing = new CountDownLatch(1);
   // Has a permit if something was proposed since the last sweep.
-  private final Semaphore proposed = new Semaphore(0);
+  private final Semaphore proposed = new Signals();
 
   // The stage submits one batch at a time.
   private long lastNumber;

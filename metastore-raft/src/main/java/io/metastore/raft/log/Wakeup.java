@@ -1,5 +1,6 @@
 package io.metastore.raft.log;
 
+import io.metastore.core.task.Signals;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 
@@ -11,7 +12,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class Wakeup {
   private final BooleanSupplier due;
-  private final Semaphore signals = new Semaphore(0);
+  private final Semaphore signals = new Signals();
 
   /**
    * Creates the wake-up of a stage.

@@ -10,6 +10,7 @@ import io.metastore.core.message.MemberCommand;
 import io.metastore.core.message.MemberPromoteRequest;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.task.Signals;
 import io.metastore.core.task.Ticks;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
@@ -58,7 +59,7 @@ final class OwnMembership {
   private final PublishedViews views;
   private final Consensus consensus;
   private final UpgradeFacade upgrades;
-  private final Semaphore wake = new Semaphore(0);
+  private final Semaphore wake = new Signals();
 
   /** Creates the task without starting it. */
   OwnMembership(

@@ -4,6 +4,7 @@ import static io.metastore.raft.membership.LeaderTransfers.TRANSFER_MAX;
 
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.Member;
+import io.metastore.core.task.Signals;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.task.Ticks;
 import io.metastore.protocol.logging.LogLine;
@@ -50,7 +51,7 @@ final class Reconfigurer {
   private final LeaderTransfers transfers;
   private final Set<Long> announced = ConcurrentHashMap.newKeySet();
   private final Semaphore turn = new Semaphore(1, /* fair= */ true);
-  private final Semaphore wake = new Semaphore(0);
+  private final Semaphore wake = new Signals();
 
   /**
    * Creates a reconfigurer without starting it.

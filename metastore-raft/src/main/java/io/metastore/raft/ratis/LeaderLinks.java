@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis;
 
+import io.metastore.core.task.Signals;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.task.Ticks;
 import io.metastore.raft.log.RaftLog.RetryableException;
@@ -26,7 +27,7 @@ final class LeaderLinks {
   private final Duration timeout;
   // Requests without an outcome, each with the leader that was asked.
   private final Map<CompletableFuture<byte[]>, RaftPeerId> pending = new ConcurrentHashMap<>();
-  private final Semaphore wake = new Semaphore(0);
+  private final Semaphore wake = new Signals();
   // True while the loop for deposed leaders sleeps, because no request is pending.
   private volatile boolean idle;
 

@@ -1,5 +1,6 @@
 package io.metastore.raft.transport;
 
+import io.metastore.core.task.Signals;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.options.DescriptorShares;
 import java.net.SocketAddress;
@@ -34,7 +35,7 @@ public final class IncomingConnections {
   private final RequestHandler handler;
   // Nearly always empty, and read for every request.
   private volatile Set<Long> unheard = Set.of();
-  private final Semaphore changes = new Semaphore(0);
+  private final Semaphore changes = new Signals();
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, and in the order of their arrival.
   private final Set<IncomingConnection> open = new LinkedHashSet<>();

@@ -1,6 +1,7 @@
 package io.metastore.raft.transport;
 
 import io.metastore.core.task.ScopeTimer;
+import io.metastore.core.task.Signals;
 import io.metastore.core.task.TaskScope;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,7 +40,7 @@ public final class PeerLink implements AutoCloseable {
   private final ScopeTimer timer;
   private final TaskScope scope;
   private final Map<Target, SharedConnection> connections = new ConcurrentHashMap<>();
-  private final Semaphore changes = new Semaphore(0);
+  private final Semaphore changes = new Signals();
   // When a request had no answer last.
   private final Map<Target, Long> failedNanos = new ConcurrentHashMap<>();
 

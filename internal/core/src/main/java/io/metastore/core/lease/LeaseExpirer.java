@@ -12,6 +12,7 @@ import io.metastore.core.mvcc.LeaseChange;
 import io.metastore.core.mvcc.LeaseRecord;
 import io.metastore.core.mvcc.LeaseTable;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.task.Signals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +68,7 @@ public final class LeaseExpirer implements LeaseListener {
   private final AwakeClock countdownClock;
   private final LeaseCountdowns countdowns;
   private final CheckpointProposer checkpoints;
-  private final Semaphore wakeups = new Semaphore(0);
+  private final Semaphore wakeups = new Signals();
   private final AtomicInteger revokesPending = new AtomicInteger();
   private final AtomicReference<CompletableFuture<Void>> change =
       new AtomicReference<>(new CompletableFuture<>());

@@ -6,6 +6,7 @@ import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.ScanDirection;
 import io.metastore.api.storage.StorageView;
+import io.metastore.core.task.Signals;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -51,7 +52,7 @@ public final class Prefetch {
 
   private final AtomicInteger begun = new AtomicInteger();
   private final AtomicLong bytes = new AtomicLong();
-  private final Semaphore endedLanes = new Semaphore(0);
+  private final Semaphore endedLanes = new Signals();
 
   Prefetch(StorageView view, Executor threads, int parallelism, Predicate<byte[]> isKnown) {
     this.view = view;

@@ -5,6 +5,7 @@ import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.ScanDirection;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.task.Signals;
 import io.metastore.core.task.TaskScope;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +31,7 @@ public final class ContentSize implements Quota.Contents {
   private final Supplier<PublishedView> views;
   private final BooleanSupplier readersHoldViews;
   private final LongSupplier nanoTime;
-  private final Semaphore wanted = new Semaphore(0);
+  private final Semaphore wanted = new Signals();
 
   // Size of the writes that were admitted since the begin of the last scan.
   private final AtomicLong addedBytes = new AtomicLong();

@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis.replication;
 
+import io.metastore.core.task.Signals;
 import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.raft.ratis.election.ConnectivityMonitor;
 import io.metastore.raft.ratis.peer.Peers;
@@ -60,7 +61,7 @@ public final class Heartbeats {
   private final AppendRequests requests;
   private final Peers peers;
   private final ConnectivityMonitor connectivity;
-  private final Semaphore triggered = new Semaphore(0);
+  private final Semaphore triggered = new Signals();
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock: each completes with the answer to a heartbeat that is sent later.

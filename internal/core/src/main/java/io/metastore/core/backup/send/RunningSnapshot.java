@@ -6,6 +6,7 @@ import io.metastore.api.storage.StorageException;
 import io.metastore.backup.DiskLoan;
 import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
+import io.metastore.core.task.Signals;
 import io.metastore.protocol.logging.LogLine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,7 +39,7 @@ final class RunningSnapshot implements SnapshotStream {
   // Whoever sets this must tell the sender of the end.
   private final AtomicBoolean begun = new AtomicBoolean();
   // A permit for each request, and for the end.
-  private final Semaphore requests = new Semaphore(0);
+  private final Semaphore requests = new Signals();
   private final AtomicReference<@Nullable RuntimeException> end = new AtomicReference<>();
   // The latest request. Written by the client's thread.
   private volatile CompletableFuture<SnapshotResponse> requested = new CompletableFuture<>();

@@ -5,6 +5,7 @@ import io.metastore.api.Range.SortBy;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.host.TaskErrors;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -164,6 +165,18 @@ final class ContenderQueue {
     return awaitFront(new Contender(store, prefix, lease, claim, value, start, nanos));
   }
 
+  /** Grants a lease with the queue's TTL. */
+  Lease newLease() {
+    return store.lease(ttl);
+  }
+
+  /** Waits without a limit until the place is at the front, on a lease that ends with the place. */
+  Front awaitFrontOwning(Lease lease, Bytes value) {
+    return awaitFront(
+            new Contender(store, prefix, lease, null, value, System.nanoTime(), Long.MAX_VALUE))
+        .orElseThrow();
+  }
+
   private Optional<Front> awaitFront(Contender contender) {
     return RecipeSession.of(store).whileOpen(contender, () -> advanceOrLeave(contender));
   }
@@ -173,6 +186,10 @@ final class ContenderQueue {
     try {
       front = advance(contender);
     } catch (RuntimeException | Error e) {
+      if (e instanceof OutOfMemoryError) {
+        // A place that stayed would be renewed, and block the queue for ever.
+        TaskErrors.awaitRoom();
+      }
       try {
         contender.leave(false);
       } catch (MetastoreException refused) {

@@ -2,10 +2,12 @@ package io.metastore.api;
 
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.host.CheckReturnValue;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +36,7 @@ public final class Election {
 
   /** Leadership of the winner. It lasts until it is closed or lost. Thread-safe. */
   public static final class Leadership extends HeldPlace {
-    private Leadership(ContenderQueue.Front front) {
+    Leadership(ContenderQueue.Front front) {
       super(front);
       // leader() and observe() show the key and its lease to every client.
       front.keyShown().set(true);
@@ -171,8 +173,26 @@ public final class Election {
    * @param ttl rounded up to seconds; the store raises a TTL that is too short
    * @throws IllegalArgumentException if the TTL is not positive, or too long for a lease
    */
+  @CheckReturnValue
   public Election withTtl(Duration ttl) {
     return new Election(store, queue.withTtl(ttl));
+  }
+
+  /**
+   * Adds a candidate that stays in the election until it is closed. Returns at once, also while the
+   * store is down. The two callbacks alternate, on a thread of the candidate. What they throw is
+   * logged.
+   *
+   * @param value the value that other clients see for this leader
+   * @param onElected gets each leadership, which goes on when the callback returns. A callback that
+   *     still runs at a loss or a close is interrupted. If it throws, or if the leadership is
+   *     closed, the candidate resigns and queues again
+   * @param onDeposed runs when that leadership has ended in any way, and {@code onElected} has
+   *     returned. A paused program cannot be told in time, so writes still need {@link
+   *     Leadership#stillLeading()}
+   */
+  public ElectionCandidate join(String value, Consumer<Leadership> onElected, Runnable onDeposed) {
+    return ElectionCandidate.start(queue, bytes(value), onElected, onDeposed);
   }
 
   /**

@@ -1,6 +1,8 @@
 package io.metastore.api;
 
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.host.CheckReturnValue;
+import io.metastore.api.host.TaskErrors;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -44,6 +46,7 @@ public final class InstanceRegistry {
    *
    * @throws IllegalArgumentException if the TTL is not positive, or too long for a lease
    */
+  @CheckReturnValue
   public InstanceRegistry withTtl(Duration ttl) {
     return new InstanceRegistry(store, prefix, Arguments.ttl(ttl));
   }
@@ -69,7 +72,7 @@ public final class InstanceRegistry {
    * @param furtherKeys gets each new lease of the instance, and puts the further keys on it. It
    *     runs before the instance's own key is written, and before the former lease is closed. The
    *     first call is on the calling thread, later calls are on the registration's thread. If a
-   *     later call throws a {@link MetastoreException}, it is repeated with another lease
+   *     later call throws, it is repeated with another lease
    */
   public Registration register(String id, String value, Consumer<Lease> furtherKeys) {
     Put put = put(id, value);
@@ -131,6 +134,7 @@ public final class InstanceRegistry {
     private final Thread thread;
     // Written by the thread only, once that runs. Null until an attempt has succeeded.
     private volatile @Nullable Entry entry;
+    private volatile boolean closed;
 
     private Registration(
         Metastore store,
@@ -143,7 +147,17 @@ public final class InstanceRegistry {
       this.ttl = ttl;
       this.furtherKeys = furtherKeys;
       entry = first;
-      thread = Background.start("registration", this::keep);
+      Runnable keeping = TaskErrors.restarting(this::keep);
+      thread =
+          Background.start(
+              "registration",
+              () -> {
+                try {
+                  keeping.run();
+                } finally {
+                  stopped.complete(null);
+                }
+              });
     }
 
     private static Entry enter(
@@ -155,7 +169,10 @@ public final class InstanceRegistry {
         long created = result.range(1).first().orElseThrow().createRevision();
         Place place = new Place(put.key(), created, lease);
         return new Entry(lease, Tenure.begin(store, place, result.revision()));
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
+        if (e instanceof OutOfMemoryError) {
+          TaskErrors.awaitRoom();
+        }
         Background.despiteInterrupt(lease::close);
         throw e;
       }
@@ -163,15 +180,15 @@ public final class InstanceRegistry {
 
     private void keep() {
       try {
-        boolean open = true;
+        // An interrupt that a failure has left behind is no close.
+        boolean unused = Thread.interrupted();
+        boolean open = !closed;
         while (open && (entry == null || entry.tenure().awaitLost(Long.MAX_VALUE))) {
           open = enterAgain();
         }
       } catch (InterruptedException e) {
         // The registration is being closed.
         Thread.currentThread().interrupt();
-      } finally {
-        stopped.complete(null);
       }
     }
 
@@ -221,6 +238,7 @@ public final class InstanceRegistry {
      */
     @Override
     public void close() {
+      closed = true;
       thread.interrupt();
       stopped.join();
       Entry last = entry;

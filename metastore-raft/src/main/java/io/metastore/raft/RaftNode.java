@@ -79,6 +79,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   // Null with a fixed list of members, unless the member has just returned to it.
   private final @Nullable Autopilot autopilot;
   final ProgramGate programGate;
+  final IgnoredList ignoredList;
 
   // Only tests use these from outside.
   final ReplaceableEngine engine;
@@ -139,6 +140,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
     if (autopilot != null) {
       report.addVotersMissing(autopilot::votersMissing);
     }
+    ignoredList = new IgnoredList(options, directory.identity(), views);
     programGate = new ProgramGate(this);
     var unused = timerFailure.thenAccept(lifecycle::fail);
   }
@@ -175,6 +177,9 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
           }
         };
     lifecycle.start(listener, autopilot, forkTasks, () -> logStart(storedRevision));
+    if (!isInstance()) {
+      var unused = replication.ready().thenRun(ignoredList::warn);
+    }
   }
 
   private PeerService newPeerService() {
@@ -335,6 +340,11 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   @Override
   public long memoryBytes() {
     return memory.bytes();
+  }
+
+  @Override
+  public int requestBytesMax() {
+    return options.tuning().limits().requestBytesMax();
   }
 
   @Override

@@ -106,9 +106,22 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
     connection.execute(() -> Optional.ofNullable(stream).ifPresent(action));
   }
 
+  /** Creates the watch at the position of one whose connection has failed. */
+  void resume(WatchCreateRequest request, WatchPosition from) {
+    connection.execute(
+        () -> {
+          broken = from.startRevision() > 0;
+          begin(request, from);
+        });
+  }
+
   private void begin(WatchCreateRequest request) {
+    begin(request, new WatchPosition(request.getStartRevision()));
+  }
+
+  private void begin(WatchCreateRequest request, WatchPosition from) {
     create = request;
-    position = new WatchPosition(request.getStartRevision());
+    position = from;
     failover.add(this);
     open();
   }
@@ -344,7 +357,12 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
     @Override
     public void progress(WatchResponse response, boolean covered) {
       if (!readerWantsProgress) {
+        long before = position.startRevision();
         position.progress(response.getHeader(), System.nanoTime());
+        if (position.startRevision() > before && !withinResponse && backlog.isReady()) {
+          var passed = response.getHeader().toBuilder().setRevision(position.startRevision() - 1);
+          backlog.send(response.toBuilder().setHeader(passed).build());
+        }
       } else if (covered) {
         readerWantsProgress = false;
         deliver(response);

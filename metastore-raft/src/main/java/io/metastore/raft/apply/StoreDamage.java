@@ -2,6 +2,7 @@ package io.metastore.raft.apply;
 
 import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageView;
+import io.metastore.core.task.Signals;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -30,8 +31,8 @@ public final class StoreDamage {
       StorageException failure, Consumer<StorageView> read, long foundNanos, Duration lasting) {}
 
   private final AtomicReference<@Nullable Finding> known = new AtomicReference<>();
-  private final Semaphore findings = new Semaphore(0);
-  private final Semaphore suspicions = new Semaphore(0);
+  private final Semaphore findings = new Signals();
+  private final Semaphore suspicions = new Signals();
 
   // Set by the task that repeats reads, and cleared by the apply thread.
   private volatile boolean passed;

@@ -18,6 +18,8 @@ public enum ClusterNote {
   INSTANCE("automatic-member"),
   /** The member began empty, and has never caught up. The text is its id. */
   NEWCOMER("newcomer"),
+  /** The history has a limit. The text is its length in seconds, and the time of its start. */
+  HISTORY("history-limit"),
   /** The cluster began with a backup. The text is the hash of the backup's contents. */
   RESTORED("restored-from");
 

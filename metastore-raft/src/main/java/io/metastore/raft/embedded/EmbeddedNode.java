@@ -2,7 +2,9 @@ package io.metastore.raft.embedded;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.host.TaskErrors;
 import io.metastore.core.task.TaskScope;
+import io.metastore.core.task.Ticks;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.Node;
 import io.metastore.raft.ProgramGate;
@@ -14,12 +16,16 @@ import io.metastore.raft.options.RemovedException;
 import io.metastore.raft.options.StartException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,12 +63,16 @@ final class EmbeddedNode implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNode.class);
 
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
   /** Pause before the first start after a failure. Each further pause is twice as long. */
   static final Duration FIRST_PAUSE = Duration.ofMillis(500);
 
   static final int ATTEMPTS_MAX = 6;
+
+  /** Watches that advance at one check. */
+  private static final int PROGRESS_REQUESTS_MAX = 1000;
 
   /** A node that fails sooner after its start counts as a failed attempt. */
   private static final Duration STABLE = Duration.ofMinutes(1);
@@ -81,6 +91,8 @@ final class EmbeddedNode implements AutoCloseable {
 
   // Starts since the last stable run. Only that task uses it.
   private int attempts;
+  // Watches that have not had their turn to advance. Only that task uses it.
+  private Iterator<NodeFeed> unasked = feeds.iterator();
 
   private EmbeddedNode(NodeOptions options, Duration firstPause, Start start, Run first) {
     this.firstPause = firstPause;
@@ -88,8 +100,7 @@ final class EmbeddedNode implements AutoCloseable {
     this.start = start;
     this.run = first;
     this.pause = new AtomicReference<>(CompletableFuture.completedFuture(first.node()));
-    this.scope =
-        TaskScope.open(options.member().name() + "/embedded", failure::completeExceptionally);
+    this.scope = TaskScope.open(options.member().name() + "/embedded", this::abandon);
   }
 
   /** Starts the first run. */
@@ -157,7 +168,7 @@ final class EmbeddedNode implements AutoCloseable {
     while (!failure.isDone()) {
       long began = System.nanoTime();
       try {
-        run.node().terminated().get();
+        awaitEnd(ProgramGate.of(run.node()));
         run.successor().cancel(false);
         return;
       } catch (ExecutionException e) {
@@ -169,13 +180,57 @@ final class EmbeddedNode implements AutoCloseable {
     }
   }
 
+  /**
+   * Waits for the end of a node, and ends it if the heap is full. Any callback may have been lost
+   * then, so only a new node is sure to work.
+   */
+  private void awaitEnd(ProgramGate node) throws ExecutionException, InterruptedException {
+    Consumer<Throwable> stop = node::fail;
+    while (true) {
+      try {
+        if (hasEnded(node)) {
+          return;
+        }
+        TaskErrors.probeHeap();
+        advanceQuietWatches();
+      } catch (Error e) {
+        TaskErrors.handle(e, stop);
+      }
+    }
+  }
+
+  private void advanceQuietWatches() {
+    if (!unasked.hasNext()) {
+      unasked = feeds.iterator();
+    }
+    long revision = ProgramGate.of(run.node()).revision();
+    for (int i = 0; i < PROGRESS_REQUESTS_MAX && unasked.hasNext(); i++) {
+      unasked.next().requestProgressTo(revision);
+    }
+  }
+
+  private static boolean hasEnded(ProgramGate node)
+      throws ExecutionException, InterruptedException {
+    try {
+      node.outcome().get(Ticks.untilNext(CHECK_INTERVAL), TimeUnit.NANOSECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      return false;
+    }
+  }
+
+  /** Ends the store, its node and its watches. */
+  private void abandon(Throwable cause) {
+    failure.completeExceptionally(cause);
+    closeEnded();
+  }
+
   /** Replaces the run that has ended, or else ends the store. */
   private void replace(Throwable cause) throws InterruptedException {
     Run ended = run;
     boolean misplaced = isMisplaced(cause);
     if (!misplaced && !ProgramGate.of(ended.node()).restarts()) {
-      failure.completeExceptionally(cause);
-      closeEnded();
+      abandon(cause);
       return;
     }
     closeEnded();
@@ -233,6 +288,7 @@ final class EmbeddedNode implements AutoCloseable {
     Path directory = options.member().dataDirectory();
     while (attempts < ATTEMPTS_MAX) {
       TaskScope.pause(firstPause.toNanos() << attempts++);
+      TaskErrors.awaitRoom();
       try {
         // A start would create an empty store, and the program would go on without its data.
         if (!Node.hasData(directory)) {
@@ -241,7 +297,8 @@ final class EmbeddedNode implements AutoCloseable {
         return start.run();
       } catch (StartException e) {
         last = e;
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
+        TaskErrors.awaitRoom();
         last = new StartException(e.toString(), e);
       }
       log(LogLine.warn(LOG), String.valueOf(last.getMessage()), "member has not started again");

@@ -2,6 +2,7 @@ package io.metastore.raft.embedded;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.core.message.WatchCreateRequest;
+import io.metastore.core.message.WatchProgressRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
 import io.metastore.core.watch.WatchReceiver;
@@ -58,6 +59,16 @@ final class NodeFeed implements WatchFeed, WatchReceiver {
       attach(node);
     } else if (now != null) {
       forward(now, request);
+    }
+  }
+
+  /** Asks for a notice of progress if the watch has begun, and lacks a revision. */
+  void requestProgressTo(long revision) {
+    if (nextRevision > 0 && nextRevision <= revision) {
+      request(
+          WatchRequest.newBuilder()
+              .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+              .build());
     }
   }
 
@@ -125,6 +136,8 @@ final class NodeFeed implements WatchFeed, WatchReceiver {
 
   @Override
   public void send(WatchResponse response) {
+    // First, because a response that the sink has not taken must come again.
+    sink.send(response);
     withinRevision = response.getFragment();
     answered = true;
     if (response.getEventsCount() > 0) {
@@ -133,7 +146,16 @@ final class NodeFeed implements WatchFeed, WatchReceiver {
       nextRevision = Math.max(nextRevision, response.getHeader().getRevision() + 1);
     }
     meter.sent(response);
-    sink.send(response);
+  }
+
+  @Override
+  public void aborted() {
+    if (withinRevision) {
+      end(ErrorCode.TIMEOUT_DUE_TO_CONNECTION_LOST);
+    } else {
+      meter.close();
+      attach(node);
+    }
   }
 
   @Override

@@ -25,8 +25,9 @@ final class EditedExportsTest {
       quoteCharacter = '`',
       textBlock =
           """
-          [{'key':'L2E=','value':'MQ=='}]                       | 4 | keys look like etcd | all    | 1
-          {'L2E=':'MQ=='}                                       | 4 | keys look like etcd | all    | 1
+          [{'key':'L2E=','value':'MQ==','mod_revision':2}]      | 4 | keys look like etcd | all    | 1
+          [{'key':'L2E=','value':'MQ=='}]                       | 0 | key looks like Base | all    | 1
+          {'L2E=':'MQ=='}                                       | 0 | key looks like Base | all    | 1
           [{'key':'/a','value':'MQ=='}]                         | 0 | looks like Base64   | values | 1
           {'kvs':[{'key':'/a','value':'true'}]}                 | 0 | key looks like text | none   | true
           [{'key':'/a','flags':0,'value':'8080'}]               | 0 | looks like text     | none   | 8080
@@ -53,5 +54,24 @@ final class EditedExportsTest {
             0, "/a\t1\n", "Skipped 1 key with a lease; see --leased.\nWould write 1 key.\n"),
         dryRun(json, "--format=json"));
     assertTrue(dryRun(json, "--leased").output().contains("/b"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          [{'key':'L2E=','value':'1'}]                                            | L2E=  | like Base64
+          [{'key':'L2E=','value':'1','mod_revision':2},{'key':'b','value':'2'}]   | L2E=  | like Base64
+          {'key':'k','flags':'1'}                                                 | flags | single entry
+          {'value':'1','key':'k'}                                                 | value | single entry
+          """)
+  void aValidFileThatResemblesAnotherIsTakenAsItIsWithANote(String json, String key, String note)
+      throws Exception {
+    Command read = dryRun(json, "--format=json");
+    assertEquals(0, read.exitCode(), read::toString);
+    assertTrue(read.output().contains(key + "\t1\n"), read::toString);
+    assertTrue(read.errors().contains(note), read::toString);
   }
 }

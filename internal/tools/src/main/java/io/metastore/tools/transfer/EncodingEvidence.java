@@ -13,7 +13,6 @@ import java.util.regex.Pattern;
  */
 final class EncodingEvidence {
   private static final Pattern TEXT = Pattern.compile("[[^\\p{Cntrl}\\uFFFD]\\s]+");
-  private static final Pattern PATH = Pattern.compile("/[\\w\\p{L}]");
   private static final Pattern WORDS = Pattern.compile("[A-Z]?[a-z0-9/]+|[A-Z]+|/.*/.*");
 
   private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]+={0,2}");
@@ -23,7 +22,7 @@ final class EncodingEvidence {
 
   private long literal;
   private long encoded;
-  private long encodedPaths;
+  private long encodedTexts;
   private long decoded;
   private long firstEncodedLine;
   private long firstTypedLine;
@@ -35,11 +34,12 @@ final class EncodingEvidence {
     }
     literal++;
     String meaning = meaning(field.text());
-    if (TEXT.matcher(meaning).matches() || (!meaning.isEmpty() && field.text().endsWith("="))) {
+    boolean text = TEXT.matcher(meaning).matches();
+    if (text || (!meaning.isEmpty() && field.text().endsWith("="))) {
       if (encoded++ == 0) {
         firstEncodedLine = field.line();
       }
-      encodedPaths += PATH.matcher(meaning).lookingAt() ? 1 : 0;
+      encodedTexts += text ? 1 : 0;
     }
   }
 
@@ -73,9 +73,9 @@ final class EncodingEvidence {
     return 2 * encoded >= literal || decoded > 0 ? firstEncodedLine : 0;
   }
 
-  /** Returns true if most fields that are taken as text are paths in Base64. */
-  boolean hasEncodedPaths() {
-    return 2 * encodedPaths > literal;
+  /** Returns true if there are fields that are taken as text, and each is text in Base64. */
+  boolean isAllEncodedText() {
+    return literal > 0 && encodedTexts == literal;
   }
 
   /** Returns the first line with text that is taken as Base64; 0 without one. */

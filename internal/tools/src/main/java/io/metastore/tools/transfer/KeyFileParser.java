@@ -33,6 +33,14 @@ final class KeyFileParser {
       Set.of(
           "flags", "namespace", "partition", "lockindex", "createindex", "modifyindex", "session");
 
+  private static final Set<String> LIKE_AN_ENTRY =
+      Set.of(
+          "value key",
+          "Key Value",
+          "create_revision key",
+          "key mod_revision",
+          "key flags",
+          "Key Flags");
   private static final String NESTED =
       "keys and values are text, not lists or mappings: put this one in quotes";
   private static final String PART_OF_ETCD =
@@ -48,7 +56,8 @@ final class KeyFileParser {
   private final Consumer<KeyFile.Entry> entries;
   private final EncodingEvidence keys = new EncodingEvidence();
   private final EncodingEvidence values = new EncodingEvidence();
-  private boolean hasFieldsOfEtcd;
+  private final List<String> doubts = new ArrayList<>();
+  private boolean allLikeEtcd = true;
 
   KeyFileParser(
       SavedText text, FileTokens tokens, Base64Fields encoding, Consumer<KeyFile.Entry> entries) {
@@ -58,7 +67,7 @@ final class KeyFileParser {
     this.entries = entries;
   }
 
-  /** Reads all entries, and returns the doubts about their encoding, each after its line number. */
+  /** Reads all entries, and returns the doubts about their meaning, each after its line number. */
   List<String> parse() throws IOException {
     boolean empty = true;
     for (Token top = tokens.next(); top.kind() != Kind.END_OF_FILE; top = tokens.next()) {
@@ -78,16 +87,16 @@ final class KeyFileParser {
     if (empty) {
       throw text.mistake(1, "the file is empty; an export without keys contains []");
     }
-    if (keys.hasEncodedPaths() || (hasFieldsOfEtcd && keys.encodedLine() > 0)) {
+    // Without etcd's fields, the file may be our own export of keys that are Base64 themselves.
+    if (allLikeEtcd && keys.isAllEncodedText()) {
       throw text.mistake(keys.encodedLine(), PART_OF_ETCD);
     }
-    List<String> doubts = new ArrayList<>();
-    addDoubts("key", keys, doubts);
-    addDoubts("value", values, doubts);
+    addDoubts("key", keys);
+    addDoubts("value", values);
     return doubts;
   }
 
-  private static void addDoubts(String field, EncodingEvidence evidence, List<String> doubts) {
+  private void addDoubts(String field, EncodingEvidence evidence) {
     if (evidence.encodedLine() > 0) {
       doubts.add(
           "%d: the %s looks like Base64, but is taken as text; see --base64."
@@ -121,20 +130,18 @@ final class KeyFileParser {
       // These outputs would become keys with the names of their fields.
       String refusal =
           switch ((before + " " + key.text()).replace(BASE64, "")) {
-            case "key value", "value key", "Key Value" ->
-                "entries with the fields key and value belong in a list";
-            case "key create_revision",
-                "create_revision key",
-                "key mod_revision",
-                "key flags",
-                "Key Flags" ->
-                "is a single entry of an export. " + EXPORTS;
+            case "key value" -> "entries with the fields key and value belong in a list";
+            case "key create_revision" -> "is a single entry of an export. " + EXPORTS;
             case "Revision RaftTerm" -> "is the output of `etcdctl -w fields`. " + EXPORTS;
             case "action node" -> nested ? "is from etcd's v2 API. " + EXPORTS : "";
             default -> "";
           };
       if (!refusal.isEmpty()) {
         throw text.mistake(key.line(), refusal);
+      }
+      if (LIKE_AN_ENTRY.contains(before + " " + key.text())) {
+        doubts.add(
+            key.line() + ": looks like a single entry of an export, but its fields become keys.");
       }
       before = key.text();
       drain(leading);
@@ -149,6 +156,7 @@ final class KeyFileParser {
   }
 
   private KeyFile.Entry pair(Token key, Token value) {
+    allLikeEtcd = false;
     return new KeyFile.Entry(
         key(key, false),
         value(value, false),
@@ -188,7 +196,6 @@ final class KeyFileParser {
   private void list(boolean ofEtcd) throws IOException {
     long line = 0;
     boolean anyValue = false;
-
     for (Token item = tokens.next(); item.kind() != Kind.CLOSE; item = tokens.next()) {
       line = item.line();
       Map<String, Token> fields = fields(item);
@@ -240,7 +247,7 @@ final class KeyFileParser {
     Token value = fields.get("value");
     // Our own output has a lease in each entry, and etcd's omits a zero.
     boolean likeEtcd = !textOf(fields, "lease").equals("0") && fields.containsKey("mod_revision");
-    hasFieldsOfEtcd |= likeEtcd && !ofEtcd;
+    allLikeEtcd &= likeEtcd;
     boolean exported = foreign || encoding == Base64Fields.VALUES || encoding == Base64Fields.ALL;
     // etcd omits an empty value, and Consul's API writes null.
     if (exported && (value == null || value.kind() == Kind.NULL)) {

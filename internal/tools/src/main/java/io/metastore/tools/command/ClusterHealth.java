@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link ClusterFindings} as a command shows them. They are critical only if reads fail or an
- * alarm is raised.
+ * alarm is raised. Precautions are notes, because scripts wait for the exit code 0.
  */
 final class ClusterHealth {
   /** State of a cluster, with the exit code that monitors such as Nagios expect for it. */
@@ -86,11 +86,13 @@ final class ClusterHealth {
     if (failure != null) {
       problems.put(failure, TextStyle.RED);
     }
-    findings
-        .all()
-        .forEach(
-            found ->
-                problems.put(text(found), found.critical() ? TextStyle.RED : TextStyle.YELLOW));
+    for (ClusterFindings.Finding found : findings.all()) {
+      if (found.precaution()) {
+        notes.add(text(found));
+      } else {
+        problems.put(text(found), found.critical() ? TextStyle.RED : TextStyle.YELLOW);
+      }
+    }
     findings.notes().forEach(found -> notes.add(text(found)));
   }
 

@@ -34,8 +34,13 @@ public final class ClusterFindings {
    * Problem of the cluster.
    *
    * @param critical true if clients or the safety of the data suffer now
+   * @param precaution true if nothing has failed, and a sound cluster may have this for good
    */
-  public record Finding(boolean critical, String summary, String remedy) {}
+  public record Finding(boolean critical, boolean precaution, String summary, String remedy) {
+    Finding(boolean critical, String summary, String remedy) {
+      this(critical, false, summary, remedy);
+    }
+  }
 
   /** Judges the report that a member has collected. */
   public ClusterFindings(ClusterReport cluster) {
@@ -287,6 +292,7 @@ public final class ClusterFindings {
       found.add(
           new Finding(
               false,
+              /* precaution= */ true,
               "A disk of " + name + " is running out of space",
               "Add space, or delete keys and compact. --auto-compaction-retention bounds the history."));
     }
@@ -304,6 +310,7 @@ public final class ClusterFindings {
       found.add(
           new Finding(
               false,
+              /* precaution= */ true,
               "The newest snapshot of %s is %d days old"
                   .formatted(name, Duration.ofSeconds(snapshots.getAgeSeconds()).toDays()),
               "Check its log for failed snapshots, and --snapshot-schedule."));
@@ -325,6 +332,7 @@ public final class ClusterFindings {
         found.add(
             new Finding(
                 left.isNegative(),
+                /* precaution= */ !left.isNegative(),
                 "The certificate of %s for %s %s"
                     .formatted(
                         name,

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Test;
 
 final class ClusterHealthTest {
   private static final ClusterReport OF_ETCD = ClusterReport.getDefaultInstance();
+  private static final Map<ClusterMember, StatusReport> ALONE =
+      Map.of(new ClusterMember(1, "n1", List.of(), List.of(), false), answer(1, 1, "3.7.1"));
 
   private static StatusReport answer(long applied, long bytes, String version) {
     return new StatusReport.Answered(
@@ -115,29 +117,37 @@ final class ClusterHealthTest {
     assertTrue(health.row().json().contains("[\"Member n1 does not answer"), health.row()::json);
   }
 
+  private static void assertReported(Level level, String text, MemberReport.Builder report) {
+    ClusterReport.Builder overview = ClusterReport.newBuilder();
+    overview.addMembersBuilder().setAnswers(true).setReport(report).getMemberBuilder().setID(1);
+    ClusterHealth health = new ClusterHealth(ALONE, overview.build(), null);
+    assertEquals(level, health.level(), health.row()::json);
+    assertTrue(health.row().json().contains(text), health.row()::json);
+  }
+
+  @Test
+  void shortLivedCertificatesAndRareSnapshotsAreHealthyUntilTheyFail() {
+    MemberReport.Builder tls = MemberReport.newBuilder();
+    tls.addCertificatesBuilder().setSecondsLeft(3600);
+    assertReported(Level.HEALTHY, "expires in", tls);
+    tls.getCertificatesBuilder(0).setSecondsLeft(-1);
+    assertReported(Level.DEGRADED, "has expired", tls);
+
+    MemberReport.Builder monthly = MemberReport.newBuilder();
+    monthly.getSnapshotsBuilder().setAgeSeconds(Duration.ofDays(20).toSeconds());
+    assertReported(Level.HEALTHY, "20 days old", monthly);
+    monthly.getSnapshotsBuilder().setFailing(true);
+    assertReported(Level.DEGRADED, "cannot save", monthly);
+  }
+
   @Test
   void whatOnlyTheMembersKnowCountsToo() {
-    var members =
-        Map.of(new ClusterMember(1, "n1", List.of(), List.of(), false), answer(1, 1, "3.7.1"));
-    Map.of(
-            "damaged file",
-            MemberReport.newBuilder().setDamaged(true),
-            "archive",
-            MemberReport.newBuilder().setArchive(MemberReport.Backup.newBuilder().setFailures(1)))
-        .forEach(
-            (problem, report) -> {
-              ClusterReport.Builder overview = ClusterReport.newBuilder();
-              overview
-                  .addMembersBuilder()
-                  .setAnswers(true)
-                  .setReport(report)
-                  .getMemberBuilder()
-                  .setID(1);
-              ClusterHealth health = new ClusterHealth(members, overview.build(), null);
-              assertEquals(Level.DEGRADED, health.level());
-              assertTrue(health.row().json().contains(problem), health.row()::json);
-            });
+    assertReported(Level.DEGRADED, "damaged file", MemberReport.newBuilder().setDamaged(true));
+    assertReported(
+        Level.DEGRADED,
+        "archive",
+        MemberReport.newBuilder().setArchive(MemberReport.Backup.newBuilder().setFailures(1)));
     assertTrue(
-        new ClusterHealth(members, null, null).row().json().contains("n1 could not be checked"));
+        new ClusterHealth(ALONE, null, null).row().json().contains("n1 could not be checked"));
   }
 }

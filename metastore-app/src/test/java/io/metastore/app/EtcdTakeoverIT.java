@@ -150,7 +150,7 @@ final class EtcdTakeoverIT {
     ServerProcess.start(folder).kill();
     assertNoBackup("placeholder");
 
-    // As after a crash between the move and the placeholder.
+    // As after a crash before the placeholder, on a file system without hard links.
     Files.move(member, folder.resolve("first"));
     ServerProcess.start(folder).kill();
     assertNoBackup("placeholder");

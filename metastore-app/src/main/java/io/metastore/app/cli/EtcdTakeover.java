@@ -88,11 +88,10 @@ final class EtcdTakeover {
     if (!wanted || !StoppedMember.isIn(directory)) {
       return;
     }
-    // Release 0.5 takes the placeholder for a database. It needs the mark to pass over etcd's files
-    // in a
-    // --wal-dir, and to join anew. Otherwise a mark only makes it refuse a copied directory.
+    // Release 0.5 takes the placeholder for a database. It needs the mark to pass over etcd's log
+    // in a --wal-dir, and to join anew. Otherwise a mark only makes it refuse a copied directory.
     boolean marked =
-        config.engine().log().directory().isPresent()
+        config.engine().log().directory().flatMap(EtcdTakeover::read).isPresent()
             || config.membership().automatic().isPresent();
     try {
       DatabasePlaceholder.write(directory, marked);

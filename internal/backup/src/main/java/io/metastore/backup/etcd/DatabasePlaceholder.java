@@ -4,10 +4,12 @@ import io.metastore.api.file.DurableFiles;
 import io.metastore.backup.BackupException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Text file in the place of etcd's {@code member/snap/db}. Start scripts take it as the sign that a
@@ -55,14 +57,12 @@ public final class DatabasePlaceholder {
     }
     if (!isIn(directory)) {
       Path database = directory.resolve(EtcdDirectory.DATABASE);
-      // Written first, so that a full disk changes nothing, and the name is missing only for an
-      // instant.
+      // Written first, so that a full disk changes nothing.
       Path prepared = directory.resolve("member-placeholder.tmp");
       DurableFiles.write(prepared, TEXT);
       if (occupied) {
-        DurableFiles.rename(directory.resolve("member"), unusedName(directory));
+        moveAside(directory);
       }
-      TakeoverMark.delete(directory);
       Path folder = Files.createDirectories(database.resolveSibling(""));
       DurableFiles.replace(prepared, database);
       DurableFiles.syncName(folder);
@@ -75,12 +75,44 @@ public final class DatabasePlaceholder {
     }
   }
 
-  private static Path unusedName(Path directory) {
-    Path name = directory.resolve(FORMER_FILES);
-    for (int i = 2; Files.exists(name, LinkOption.NOFOLLOW_LINKS); i++) {
-      name = directory.resolve(FORMER_FILES + "-" + i);
+  /** The database and its mark keep their old names too, so a crash leaves the sign of data. */
+  private static void moveAside(Path directory) throws IOException {
+    Path member = directory.resolve("member");
+    Path database = directory.resolve(EtcdDirectory.DATABASE);
+    Path former = directory.resolve(FORMER_FILES);
+    for (int i = 2; isOther(former.resolve("snap/db"), database); i++) {
+      former = directory.resolve(FORMER_FILES + "-" + i);
     }
-    return name;
+    Path kept = Files.createDirectories(former.resolve("snap")).resolve("db");
+    // etcd's folder may be all that hides the files from other users.
+    if (member.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      Files.setPosixFilePermissions(former, Files.getPosixFilePermissions(member));
+    }
+    Path snap = member.resolve("snap");
+    try (Stream<Path> entries = Stream.concat(Files.list(member), Files.list(snap))) {
+      for (Path entry : entries.toList()) {
+        Path target = former.resolve(member.relativize(entry));
+        if (entry.endsWith(TakeoverMark.FILE)) {
+          DurableFiles.write(target, Files.readAllBytes(entry));
+        } else if (!entry.equals(snap) && !entry.equals(database)) {
+          DurableFiles.rename(entry, target);
+        }
+      }
+    }
+    try {
+      if (Files.notExists(kept)) {
+        Files.createLink(kept, database);
+      }
+    } catch (FileSystemException | UnsupportedOperationException e) {
+      DurableFiles.rename(database, kept); // a file system without hard links
+    }
+    for (Path name : List.of(kept, former.resolve("snap"), former, snap)) {
+      DurableFiles.syncName(name);
+    }
+  }
+
+  private static boolean isOther(Path file, Path database) throws IOException {
+    return Files.exists(file) && !Files.isSameFile(file, database);
   }
 
   /** Removes the placeholder of a directory, if it has one. */

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * of another restore, even of the same snapshot. Stateless.
  */
 public final class TakeoverMark {
-  private static final String FILE = "member/taken-over-by-metastore";
+  static final String FILE = "member/taken-over-by-metastore";
 
   private TakeoverMark() {}
 

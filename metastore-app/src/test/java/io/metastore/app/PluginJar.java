@@ -152,8 +152,8 @@ public final class PluginJar {
         module + "/Provider.class");
   }
 
-  /** Creates the jar of a JDBC driver that prints a line where a real one registers itself. */
-  void driver(Path jar) throws Exception {
+  /** Creates the jar of a JDBC driver that runs a statement where a real one registers itself. */
+  void driver(Path jar, String statement) throws Exception {
     pack(
         jar,
         "driver",
@@ -168,10 +168,11 @@ public final class PluginJar {
             """
             package driver;
             public final class Jdbc {
-              static { System.out.println("driver registered"); }
+              static { %s }
               public static java.sql.Driver provider() { throw new UnsupportedOperationException(); }
             }
-            """));
+            """
+                .formatted(statement)));
   }
 
   /** Creates the jar of an empty module. */

@@ -20,10 +20,23 @@ final class PluginModulesIT {
             "tables",
             "requires java.sql.rowset; requires java.net.http;",
             "new java.sql.Timestamp(0);");
-    new PluginJar(folder).driver(folder.resolve("plugins/sql/driver.jar"));
+    new PluginJar(folder)
+        .driver(
+            folder.resolve("plugins/sql/driver.jar"), "System.out.println(\"driver registered\");");
     Command engines =
         Command.run(folder, Map.of(), Command.metastore("engines", "--plugins-dir=plugins"));
     assertTrue(engines.output().contains("tables"), engines::toString);
     assertTrue(engines.output().contains("driver registered"), engines::toString);
+  }
+
+  @Test
+  void aDriverThatFailsDoesNotBreakAnEngineThatNeverUsesIt() throws Exception {
+    PluginJar jars = new PluginJar(folder);
+    jars.engine(folder.resolve("plugins/sql/sql.jar"), "sql", "tables", "", "");
+    jars.driver(folder.resolve("plugins/sql/driver.jar"), "Integer.parseInt(\"unset\");");
+    Command engines =
+        Command.run(folder, Map.of(), Command.metastore("engines", "--plugins-dir=plugins"));
+    assertTrue(engines.output().contains("tables"), engines::toString);
+    assertTrue(engines.errors().contains("driver.Jdbc"), engines::toString);
   }
 }

@@ -20,6 +20,7 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
  * Loader of the storage engines in a folder of plug-ins. Each plug-in is a folder with the engine's
@@ -126,8 +127,13 @@ final class Plugins {
         for (String driver : service.providers()) {
           try {
             var unused = Class.forName(driver, true, module.getClassLoader());
-          } catch (ClassNotFoundException e) {
-            throw new FindException("lacks its JDBC driver " + driver, e);
+          } catch (ClassNotFoundException | LinkageError e) {
+            // The engine may not need it.
+            LoggerFactory.getLogger(Plugins.class)
+                .atWarn()
+                .addKeyValue("driver", driver)
+                .addKeyValue("because", InstalledEngines.reason(e))
+                .log("a JDBC driver of a plug-in does not load");
           }
         }
       }

@@ -78,7 +78,12 @@ final class BackupDoubts {
    */
   private static Duration span(BackupPlan plan) {
     Instant first = plan.snapshotAfter(Instant.EPOCH);
-    Duration interval = Duration.between(first, plan.snapshotAfter(first));
-    return interval.compareTo(HISTORY_MIN) < 0 ? interval.multipliedBy(plan.kept()) : interval;
+    Instant last = first;
+    for (int i = 0;
+        i < plan.kept() && Duration.between(first, last).compareTo(HISTORY_MIN) < 0;
+        i++) {
+      last = plan.snapshotAfter(last);
+    }
+    return Duration.between(first, last);
   }
 }

@@ -7,6 +7,7 @@ import io.metastore.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,5 +45,27 @@ final class FailingBackupsIT {
       Await.until(
           "the problem", () -> status(server).output().contains("cannot write to the archive"));
     }
+  }
+
+  @Test
+  void aRestoreNamesTheAlarmThatItBringsBack() throws Exception {
+    try (ServerProcess server = ServerProcess.start(folder, "--quota-backend-bytes=1")) {
+      String endpoints = "--endpoints=" + server.endpoint();
+      Await.until(
+          "the alarm",
+          () ->
+              Command.inThisJvm("put", "k", "v", endpoints).exitCode() != 0
+                  && status(server).output().contains("NOSPACE"));
+      assertEquals(2, status(server).exitCode());
+      Command save = Command.inThisJvm("snapshot", "save", folder.resolve("full"), endpoints);
+      assertEquals(0, save.exitCode(), save::toString);
+    }
+    Command restore =
+        Command.run(
+            folder,
+            Map.of(),
+            Command.metastore("snapshot", "restore", "full", "--data-dir=restored"));
+    assertEquals(0, restore.exitCode(), restore::toString);
+    assertTrue(restore.errors().matches("(?s).*alarm disarm.*NOSPACE.*"), restore::toString);
   }
 }

@@ -113,7 +113,6 @@ record TlsMaterial(
         Certificates.readAuthorities(file, contents, flaws).stream()
             .filter(authority -> authority.getNotAfter().toInstant().isAfter(now))
             .toList();
-
     if (valid.isEmpty()) {
       flaws.serious(new TlsException(file, "every certificate in it has expired"));
     }

@@ -1,6 +1,7 @@
 package io.metastore.app.plugin;
 
 import io.metastore.api.storage.StorageEngineProvider;
+import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.InstalledEngines;
 import java.io.IOException;
 import java.lang.module.Configuration;
@@ -129,8 +130,7 @@ final class Plugins {
             var unused = Class.forName(driver, true, module.getClassLoader());
           } catch (ClassNotFoundException | LinkageError e) {
             // The engine may not need it.
-            LoggerFactory.getLogger(Plugins.class)
-                .atWarn()
+            LogLine.warn(LoggerFactory.getLogger(Plugins.class))
                 .addKeyValue("driver", driver)
                 .addKeyValue("because", InstalledEngines.reason(e))
                 .log("a JDBC driver of a plug-in does not load");

@@ -89,8 +89,9 @@ public final class DatabasePlaceholder {
       Files.setPosixFilePermissions(former, Files.getPosixFilePermissions(member));
     }
     Path snap = member.resolve("snap");
-    try (Stream<Path> entries = Stream.concat(Files.list(member), Files.list(snap))) {
-      for (Path entry : entries.toList()) {
+    try (Stream<Path> outer = Files.list(member);
+        Stream<Path> inner = Files.list(snap)) {
+      for (Path entry : Stream.concat(outer, inner).toList()) {
         Path target = former.resolve(member.relativize(entry));
         if (entry.endsWith(TakeoverMark.FILE)) {
           DurableFiles.write(target, Files.readAllBytes(entry));

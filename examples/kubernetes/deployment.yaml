@@ -97,6 +97,7 @@ spec:
                   name: shop-cluster
                   key: token
             # Each write is on two disks. The price: two pods must run, so never scale down to one.
+            # Delete one pod at a time. If two go before a successor runs, the cluster needs a recovery by hand.
             - name: METASTORE_AUTOCLUSTER_MINVOTERS
               value: "3"
             # The votes are spread over the nodes.

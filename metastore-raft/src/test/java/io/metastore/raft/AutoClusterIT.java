@@ -121,6 +121,26 @@ final class AutoClusterIT {
   }
 
   @Test
+  void withMinVotersTwoThatStopWaitForSuccessorsThatStartLater() throws Exception {
+    all.settings = all.settings.withMinVoters(3).withStartTimeout(Duration.ofSeconds(30));
+    all.start("a", "b", "c");
+    all.awaitMembers(3, 0);
+    all.store("c").put("kept", "v");
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      Future<?> stop =
+          threads.submit(
+              () -> {
+                all.stop(List.of("a", "b"));
+                return null;
+              });
+      assertThrows(TimeoutException.class, () -> stop.get(2, TimeUnit.SECONDS));
+      all.start("d", "e");
+      stop.get();
+    }
+    assertAllHave("kept");
+  }
+
+  @Test
   void aSilentVoterIsReplacedOnlyWhenThereIsASuccessor() throws Exception {
     all.start("a", "b", "c");
     all.crash(List.of("a"));

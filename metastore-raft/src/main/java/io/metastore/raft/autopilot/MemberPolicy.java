@@ -116,27 +116,20 @@ record MemberPolicy(
       return Optional.empty();
     }
     if (isMajority(Seat::isReliable)) {
-      return excuse();
+      return first(Measure.EXCUSE, Seat::leaving).flatMap(this::afterLeadership);
     }
     if (isMajority(seat -> !seat.isOutgoing())) {
       // It is still open whether the stop ends the majority.
       return Optional.empty();
     }
-    if (mayShrink()) {
-      return release(Seat::leaving);
-    }
-    boolean successorComes = seats.stream().anyMatch(seat -> !seat.voter()) || !pending.isEmpty();
-    return successorComes ? Optional.empty() : excuse();
+    // A successor may still be starting, and can get its vote only while the majority lasts.
+    return mayShrink() ? release(Seat::leaving) : Optional.empty();
   }
 
   /** Returns true if the voters that stay can be the majority of a cluster that is large enough. */
   private boolean mayShrink() {
     return 2 * voters(seat -> !seat.isOutgoing() && !pending.contains(seat.id()))
         > settings.minVoters();
-  }
-
-  private Optional<Move> excuse() {
-    return first(Measure.EXCUSE, Seat::leaving).flatMap(this::afterLeadership);
   }
 
   /** Returns true if nobody could take over. All then stay members, so that each disk counts. */

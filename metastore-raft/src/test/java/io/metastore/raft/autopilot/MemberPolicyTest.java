@@ -109,7 +109,7 @@ final class MemberPolicyTest {
                 seat(2, true, Fitness.GONE, false)));
     Supplier<Optional<Move>> next =
         () -> new MemberPolicy(seats, 0, settings, List.of(), false).next();
-    assertEquals(Optional.of(new Move(Measure.EXCUSE, 1)), next.get());
+    assertEquals(Optional.empty(), next.get(), "a successor may be starting");
     seats.add(seat(3, false, Fitness.BEHIND, false));
     assertEquals(Optional.empty(), next.get());
     seats.set(3, new Seat(3, false, Fitness.HEALTHY, false, Duration.ofSeconds(3), "", ""));

@@ -27,7 +27,7 @@ public final class AutoCluster {
   // A method sets these only in a new copy.
   private int founders = 3;
   private int voters = 3;
-  private int minVoters = 1;
+  private int minVoters;
   private Duration replaceAfter = Duration.ofSeconds(15);
   private Duration startTimeout = Duration.ofMinutes(5);
   private @Nullable URI peerUrl;
@@ -89,10 +89,11 @@ public final class AutoCluster {
   }
 
   /**
-   * Returns these settings with a number of voters below which the cluster never shrinks. The
-   * default is 1: when most instances stop in an orderly way, the others go on alone, and a write
-   * may then be on one disk only. With 3, the cluster takes no writes instead, until two of its
-   * voters run with their disks. The start refuses more than {@link #voters}.
+   * Returns these settings with a number of voters below which the cluster never shrinks. By
+   * default there is none: when most instances stop in an orderly way, the others go on alone, and
+   * a write may then be on one disk only. With 3, the cluster takes no writes instead, until two of
+   * its voters run with their disks. With 1 or 2, a cluster of that size counts as healthy. The
+   * start refuses more than {@link #voters}.
    *
    * @throws IllegalArgumentException unless the count is between 1 and 5
    */
@@ -224,7 +225,7 @@ public final class AutoCluster {
     return voters;
   }
 
-  /** Returns the number of voters below which the cluster never shrinks. */
+  /** Returns the number of voters below which the cluster never shrinks; 0 if none is set. */
   public int minVoters() {
     return minVoters;
   }

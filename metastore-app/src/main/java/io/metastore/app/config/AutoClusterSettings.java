@@ -46,7 +46,7 @@ final class AutoClusterSettings {
           "auto-cluster-min-voters",
           CLUSTER,
           "count",
-          "1",
+          "",
           Parsers.number(1, 5),
           "Number of voters below which the cluster never shrinks. With 3, it needs two running voters.");
   private static final Setting<Duration> REPLACE_AFTER =
@@ -132,12 +132,14 @@ final class AutoClusterSettings {
     AutoCluster cluster =
         checked(found, ADDRESSES, text -> AutoCluster.of(token, List.of(text.split(",", -1))))
             .withFounders(found.get(FOUNDERS))
-            .withMinVoters(found.get(MIN_VOTERS))
             .withJoinOnly(found.get(JOIN_ONLY))
             .withZone(found.get(ZONE))
             .withNode(found.get(NODE))
             .withReplaceAfter(found.get(REPLACE_AFTER));
     cluster = checked(found, VOTERS, cluster::withVoters);
+    if (found.present(MIN_VOTERS)) {
+      cluster = cluster.withMinVoters(found.get(MIN_VOTERS));
+    }
     if (found.present(RECOVERY_CODE)) {
       cluster = checked(found, RECOVERY_CODE, cluster::withRecoveryCode);
     }

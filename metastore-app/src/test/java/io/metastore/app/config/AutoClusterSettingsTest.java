@@ -115,6 +115,10 @@ final class AutoClusterSettingsTest {
             .orElseThrow();
     assertTrue(cluster.joinOnly());
     assertEquals(3, cluster.minVoters());
+    assertEquals(0, serve(on).orElseThrow().minVoters());
+    for (String bad : List.of("0", "-1", "6", "three", "2.5")) {
+      assertThrows(ConfigException.class, () -> serve(on + "--auto-cluster-min-voters=" + bad));
+    }
     assertThrows(ConfigException.class, () -> serve(on + "auto_cluster_min_voters: 3"));
     assertEquals(Optional.of("z"), cluster.zone());
     assertEquals(Optional.of("n"), cluster.node());

@@ -7,7 +7,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Notices that the cluster has fewer voters than its settings ask for, and logs that. A cluster
- * that was founded small, as for development, lacks none until it has had three.
+ * that was founded small, as for development, lacks none until it has had three. A {@code
+ * min-voters} of 1 or 2 says that so few are enough.
  *
  * <p>Thread-safe; one task calls {@link #count}.
  */
@@ -17,7 +18,7 @@ final class VoterShortage {
   /** Fewest voters that survive a failure. */
   private static final int REDUNDANT = 3;
 
-  private final AutoCluster settings;
+  private final int wanted;
   private final String name;
   // The task writes these three.
   private boolean meantSmall;
@@ -25,9 +26,10 @@ final class VoterShortage {
   private volatile int missing;
 
   VoterShortage(AutoCluster settings, String name) {
-    this.settings = settings;
+    int min = settings.minVoters();
+    wanted = min > 0 && min < REDUNDANT ? min : settings.voters();
     this.name = name;
-    meantSmall = settings.founders() < REDUNDANT && settings.minVoters() == 1;
+    meantSmall = settings.founders() < REDUNDANT && min == 0;
   }
 
   int missing() {
@@ -37,15 +39,16 @@ final class VoterShortage {
   /** Records the present number of voters. */
   void count(int voters) {
     meantSmall &= voters < REDUNDANT;
-    missing = meantSmall ? 0 : Math.max(0, settings.voters() - voters);
-    if (missing > 0 && voters != lastCount) {
+    missing = meantSmall ? 0 : Math.max(0, wanted - voters);
+    boolean lostRedundancy = lastCount >= REDUNDANT && voters < REDUNDANT;
+    if (lostRedundancy || (missing > 0 && voters != lastCount)) {
       LogLine.warn(LOG)
           .addKeyValue("name", name)
           .addKeyValue("voters", voters)
-          .addKeyValue("wanted", settings.voters())
+          .addKeyValue("wanted", wanted)
           .log(
               voters < lastCount
-                  ? "the cluster has shrunk, so fewer disks have each write: start more instances; min-voters forbids shrinking"
+                  ? "the cluster has shrunk, so fewer disks have each write: start more instances; min-voters=3 forbids shrinking"
                   : "the cluster has too few voters, until further instances have proved themselves");
     }
     lastCount = voters;

@@ -8,7 +8,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
  *
  * @param voters Number of instances with a vote, 3 or 5. By default 3.
  * @param minVoters Number of voters below which the cluster never shrinks. With 3, it needs two
- *     running voters. By default 1.
+ *     running voters. With 1 or 2, that size counts as healthy. By default none.
  */
 @ConfigurationProperties(AutoClusterBinding.GROUP)
 record AutoVoterProperties(@Nullable Integer voters, @Nullable Integer minVoters) {}

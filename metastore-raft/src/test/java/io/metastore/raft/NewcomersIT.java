@@ -14,6 +14,7 @@ import io.metastore.raft.autopilot.InstanceAddress;
 import io.metastore.raft.bootstrap.LocalPeers;
 import io.metastore.raft.bootstrap.StartingDirectory;
 import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.directory.SetAside;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.testkit.Await;
@@ -100,6 +101,10 @@ final class NewcomersIT {
     return place.memberId();
   }
 
+  private static AutoCluster alone() {
+    return AutoCluster.of("test", Instances.atNewAddresses().addresses().subList(0, 1));
+  }
+
   private void assertAllHaveTheKey() {
     for (String name : all.names()) {
       assertTrue(Await.answer("a get", () -> all.store(name).get("kept")).isPresent(), name);
@@ -127,6 +132,22 @@ final class NewcomersIT {
   }
 
   @Test
+  void oneThatFailsWhileItGivesUpItsIdStillRestores() throws Exception {
+    foundAndArchive();
+    Path aside = SetAside.folder(temp.resolve("a"), enrol("a"));
+    all.crash(List.of("old"));
+    Files.createDirectories(temp.resolve("a/store"));
+    Path obstacle = Files.createDirectories(aside.resolve("store/obstacle"));
+    assertWaits("a", all.settings, "data-dir=");
+    Files.delete(obstacle);
+    Files.delete(aside.resolve("store"));
+
+    all.open("a", alone().withFounders(1).withStartTimeout(Duration.ofSeconds(20)));
+
+    assertAllHaveTheKey();
+  }
+
+  @Test
   void theyRestoreNothingWhileTheirClusterMayReturn() throws Exception {
     foundAndArchive();
     enrol("a");
@@ -148,7 +169,7 @@ final class NewcomersIT {
     all.adjustment = setup -> setup.backingUp(plan().withLogInterval(Duration.ofMinutes(1)));
 
     assertWaits("a", Instances.atNewAddresses(), "may still run");
-    assertWaits("b", Instances.atNewAddresses().withJoinOnly(true), "may still run");
+    assertWaits("b", alone().withJoinOnly(true), "may still run");
 
     all.start("a", "b");
     assertAllHaveTheKey();
@@ -156,11 +177,12 @@ final class NewcomersIT {
 
   @Test
   void joinOnlyAllowsTheRestoreButNoEmptyCluster() throws Exception {
-    assertWaits("a", all.settings.withJoinOnly(true), "it has no data");
+    assertWaits("a", alone().withJoinOnly(true), "it has no data");
     foundAndArchive();
     all.crash(List.of("old"));
 
     all.settings = all.settings.withJoinOnly(true);
+    assertWaits("a", all.settings, "may have data");
     all.start("a", "b", "c");
 
     assertAllHaveTheKey();

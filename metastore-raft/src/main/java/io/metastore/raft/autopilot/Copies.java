@@ -48,12 +48,12 @@ record Copies(NodeOptions options) {
 
   /** Empties the directory, and keeps its data. */
   void setAside(DataDirectory.Identity former) throws IOException, StartException {
-    boolean partial = isOfNewcomer(directory());
     Path folder = SetAside.folder(directory(), former.memberId());
-    SetAside.move(directory(), former.memberId());
-    if (partial) {
-      markNewcomer(folder, former);
+    if (isOfNewcomer(directory())) {
+      // First, because the next start completes an interrupted move without this step.
+      markNewcomer(Files.createDirectories(folder), former);
     }
+    SetAside.move(directory(), former.memberId());
     LogLine.warn(LOG)
         .addKeyValue("name", options.member().name())
         .addKeyValue("former-data", folder)

@@ -73,7 +73,7 @@ record StartPolicy(
   }
 
   private Decision stepToFound() {
-    if (!isRestored(self) && (settings.joinOnly() || remembersCluster())) {
+    if (mayOnlyRestore()) {
       return new Decision(Action.RESTORE, "it is about to restore the archive");
     }
     return self.getClaimantsList().contains(self.getName())
@@ -192,6 +192,10 @@ record StartPolicy(
         .map(name -> "instance " + name + " is to found the cluster");
   }
 
+  private boolean mayOnlyRestore() {
+    return !isRestored(self) && (settings.joinOnly() || remembersCluster());
+  }
+
   private boolean remembersCluster() {
     return all().stream().anyMatch(InstanceState::getKnowsCluster);
   }
@@ -211,13 +215,13 @@ record StartPolicy(
   /**
    * Each address behind a shared name is an instance. A typed list may have spare entries: ports of
    * this machine, and fewer other machines than could have founded a cluster. No entry counts as
-   * spare for a restore of the archive by instances that have met data.
+   * spare for a restore of the archive by instances that know of a cluster.
    */
   private boolean mayMissData() {
     long machines =
         found.missing().stream().filter(at -> !host(at).equals(host(self.getAddress()))).count();
     return !settings.addresses().containsAll(found.missing())
-        || (!isRestored(self) && remembersCluster() && !found.missing().isEmpty())
+        || (mayOnlyRestore() && !found.missing().isEmpty())
         || (settings.founders() > 1 && machines >= settings.founders());
   }
 

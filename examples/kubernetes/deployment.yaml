@@ -100,7 +100,7 @@ spec:
             # Delete one pod at a time. If two go before a successor runs, the cluster needs a recovery by hand.
             - name: METASTORE_AUTOCLUSTER_MINVOTERS
               value: "3"
-            # The votes are spread over the nodes.
+            # A free vote goes to the node with the fewest voters.
             - name: METASTORE_AUTOCLUSTER_NODE
               valueFrom:
                 fieldRef:

@@ -81,7 +81,7 @@ final class AutoClusterSettings {
           "name",
           "",
           String::strip,
-          "Zone in which this instance runs. The voters are spread over the zones.");
+          "Zone in which this instance runs. Free votes are spread over the zones.");
   private static final Setting<String> NODE =
       new Setting<>(
           "auto-cluster-node",
@@ -89,7 +89,7 @@ final class AutoClusterSettings {
           "name",
           "",
           String::strip,
-          "Machine on which this instance runs. The voters are spread over the zones, and then over the machines.");
+          "Machine on which this instance runs. Free votes are spread over the zones, and then over the machines.");
 
   static final List<Setting<?>> ALL =
       List.of(

@@ -13,8 +13,8 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
  * @param peerUrl URL at which the others reach this instance. By default the instance chooses it.
  * @param listenAddress Host and port to listen on for the others. By default those of the peer URL.
  * @param recoveryCode Code from the log that recovers a cluster whose majority is lost for good.
- * @param zone Zone in which this instance runs. The voters are spread over the zones.
- * @param node Machine on which this instance runs. The voters are spread over the zones, and then
+ * @param zone Zone in which this instance runs. Free votes are spread over the zones.
+ * @param node Machine on which this instance runs. Free votes are spread over the zones, and then
  *     over the machines.
  */
 @ConfigurationProperties(AutoClusterBinding.GROUP)

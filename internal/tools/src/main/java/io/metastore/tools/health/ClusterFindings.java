@@ -119,7 +119,7 @@ public final class ClusterFindings {
           new Finding(
               false,
               "The cluster lacks " + leader.getReport().getVotersMissing() + " of its voters",
-              "Fewer disks have each write. Start more instances, or set voters or min-voters to the size that you want."));
+              "Fewer disks have each write. Start more instances, or accept that with min-voters=1."));
     }
     if (versions() > 1) {
       all.add(new Finding(false, "The members have different versions", "Finish the upgrade."));

@@ -124,7 +124,7 @@ public final class ClusterFindings {
           new Finding(
               false,
               "The cluster lacks " + leader.getReport().getVotersMissing() + " of its voters",
-              "Fewer disks have each write. Start more instances; min-voters forbids shrinking."));
+              "Fewer disks have each write. Start more instances, or accept that with min-voters=1."));
     }
     if (versions() > 1) {
       all.add(new Finding(false, "The members have different versions", "Finish the upgrade."));

@@ -185,11 +185,7 @@ public record ArchiveChoice(List<SeriesSummary> all) {
   private static boolean succeeds(SeriesSummary next, SeriesSummary old) {
     Optional<SeriesMark> seen = next.saw(old);
     if (seen.isEmpty() || !next.isRelatedTo(old)) {
-      boolean unrecorded = next.descent().equals(Descent.getDefaultInstance());
-      return (seen.isPresent() && old.revision() == 1)
-          || (unrecorded
-              && next.startsAfter(old)
-              && next.series().begun().toEpochMilli() > old.mark().getEnd().getTimeMillis());
+      return (seen.isPresent() && old.revision() == 1) || succeedsWithoutRecord(next, old);
     }
     // A forced cluster keeps the id, and goes on with a log that may be ahead of its store.
     boolean keptLog =
@@ -202,8 +198,22 @@ public record ArchiveChoice(List<SeriesSummary> all) {
     if (seen.get().equals(old.mark()) && (lacksNothing || onPurpose)) {
       return true;
     }
-    long overlap = old.mark().getSeconds() - seen.get().getSeconds();
-    return old.revision() == seen.get().getEnd().getRevision()
-        && next.mark().getSeconds() > ESTABLISHED_SECONDS + 2 * overlap;
+    return (lacksNothing || old.revision() == seen.get().getEnd().getRevision())
+        && next.mark().getSeconds() > ESTABLISHED_SECONDS + 2 * old.secondsAtMostSince(seen.get());
+  }
+
+  /**
+   * Earlier releases record no descent. A restore to an earlier point gives a new cluster id and
+   * most of the old revisions, whereas an empty start has few at its first snapshot.
+   */
+  private static boolean succeedsWithoutRecord(SeriesSummary next, SeriesSummary old) {
+    boolean restored =
+        old.descent().equals(next.descent())
+            && next.series().clusterId() != old.series().clusterId()
+            && old.revision() != 0
+            && next.origin().getStart().getRevision() > 1 + old.revision() / 2;
+    return next.descent().equals(Descent.getDefaultInstance())
+        && (restored || next.startsAfter(old))
+        && next.series().begun().toEpochMilli() > old.mark().getEnd().getTimeMillis();
   }
 }

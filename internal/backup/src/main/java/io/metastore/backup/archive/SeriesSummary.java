@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -123,9 +124,17 @@ public record SeriesSummary(
 
   /** Returns how far another series had come when this one began; empty if it did not exist. */
   Optional<SeriesMark> saw(SeriesSummary other) {
-    return origin.getSeenList().stream()
+    // A series that could not be read at the beginning may be known from the restore.
+    return Stream.concat(origin.getSeenList().stream(), descent().getSeenList().stream())
         .filter(seen -> seen.getName().equals(other.series.name()))
         .findFirst();
+  }
+
+  /** Returns the running time since a mark. Earlier releases count none, so their clocks do. */
+  long secondsAtMostSince(SeriesMark before) {
+    long counted = mark.getSeconds() - before.getSeconds();
+    long millis = Math.abs(mark.getEnd().getTimeMillis() - before.getEnd().getTimeMillis());
+    return before.getSeconds() > 0 && counted > 0 ? counted : Math.max(counted, millis / 1000);
   }
 
   /** Returns where this history has left that of another series; empty if it is no descendant. */

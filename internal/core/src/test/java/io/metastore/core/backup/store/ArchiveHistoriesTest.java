@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Several histories in one archive. The model is the cluster that serves the clients. */
@@ -176,20 +177,79 @@ final class ArchiveHistoriesTest {
   }
 
   @Test
-  @Tag("long")
   void anOlderCopyOfTheDisksCountsAfterAnHourAndRemovesNothing() throws IOException {
     ArchivingCluster copy = production.copy();
     production.run(2, true);
     copy.clockMillis = production.clockMillis;
     copy.start().run(5, true);
     assertRefused();
-    copy.run(3600, false);
+    copy.idle(Duration.ofHours(1));
     production = copy;
     assertChosen();
     copy.snapshot();
     copy.snapshot();
     copy.removeOld(0);
     assertEquals(2, ArchiveSeries.in(archive).size());
+  }
+
+  @Test
+  void aSuccessorCountsAlthoughASurvivorArchivesTheirCommonWritesLate() throws IOException {
+    ArchivingCluster survivor = production;
+    production = survivor.restore(survivor.revision() + 2, 1000).start();
+    survivor.run(2, true);
+    production.run(1, true);
+    production.idle(Duration.ofHours(2));
+    assertChosen();
+    survivor.run(1, true);
+    assertRefused();
+  }
+
+  @Test
+  void aSuccessorCountsAlthoughItCouldNotReadTheArchiveAtItsStart() throws IOException {
+    production = production.restore(3, 0);
+    refuse("read");
+    production.begin(0);
+    target.hook = WriteOnceTarget.NONE;
+    production.snapshot();
+    assertChosen();
+  }
+
+  private void foundWithAnEarlierRelease() throws IOException {
+    target.files.clear();
+    production = production.withoutDescent(1, 1).start();
+    production.run(20, true);
+    production.writeOldManifest();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 18, true", "2, 1, false", "2, 3, false", "1, 18, false"})
+  void aLaterClusterOfAnEarlierReleaseCountsIfItBeganWithData(
+      long clusterId, long revision, boolean counts) throws IOException {
+    foundWithAnEarlierRelease();
+    ArchivingCluster first = production;
+    production = first.withoutDescent(clusterId, revision).start();
+    production.run(1, true);
+    production.writeOldManifest();
+    if (counts) {
+      assertChosen();
+      production.run(1, true);
+      ArchiveChoice.in(archive).requireChosen(production.series);
+      first.run(1, false);
+    }
+    assertRefused();
+  }
+
+  @Test
+  void aLongDrillDoesNotDisplaceAnIdleClusterOfAnEarlierRelease() throws IOException {
+    foundWithAnEarlierRelease();
+    production.restore(3, 0).start().idle(Duration.ofHours(2));
+    production.idle(Duration.ofDays(1));
+    production.writeOldManifest();
+    assertRefused();
+    production.run(1, false);
+    assertRefused();
+    production.idle(Duration.ofHours(3));
+    assertChosen();
   }
 
   @Test

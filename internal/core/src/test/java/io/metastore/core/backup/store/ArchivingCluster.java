@@ -8,10 +8,12 @@ import io.metastore.backup.archive.SeriesRetention;
 import io.metastore.backup.archive.SeriesSnapshots;
 import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.archive.SeriesWriter;
+import io.metastore.backup.file.LogPiece;
 import io.metastore.backup.location.Location;
 import io.metastore.core.message.ArchivedEntry;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.Descent;
+import io.metastore.core.message.LogPieceHeader;
 import io.metastore.core.message.LogPosition;
 import io.metastore.core.mvcc.StoredDescent;
 import java.io.IOException;
@@ -57,6 +59,27 @@ final class ArchivingCluster {
   static ArchivingCluster found(Location archive, Path temp, Random random) {
     return new ArchivingCluster(
         archive, temp, random, 1, Descent.newBuilder().setId(random.nextLong()).build());
+  }
+
+  /** Returns a cluster of 0.5.0 that begins with a revision, after the end of this one. */
+  ArchivingCluster withoutDescent(long id, long revision) {
+    var next = new ArchivingCluster(archive, temp, random, id, Descent.getDefaultInstance());
+    next.end = next.end.toBuilder().setIndex(revision).setRevision(revision).build();
+    next.clockMillis = clockMillis;
+    return next;
+  }
+
+  /** Replaces the manifests by one of 0.5.0, which has neither an origin nor a running time. */
+  void writeOldManifest() throws IOException {
+    for (Location manifest : series.files().manifests()) {
+      manifest.delete();
+    }
+    var header = LogPieceHeader.newBuilder().setClusterId(clusterId).build();
+    try (var file = series.folder().resolve("manifest-0000000000000001").write();
+        var manifest = new LogPiece.Writer(file, header)) {
+      manifest.finish(end);
+      file.complete();
+    }
   }
 
   /** Restores a revision of this cluster. Equal restores have the same cluster id. */
@@ -120,6 +143,19 @@ final class ArchivingCluster {
         end = writer.complete();
       }
     }
+  }
+
+  /** Goes on without writes until the series has a running time. */
+  void idle(Duration time) throws IOException {
+    Location last = series.files().manifests().getLast();
+    try (var from = last.read();
+        var to =
+            series.folder().resolve("manifest-fffff%08x001".formatted(time.toSeconds())).write()) {
+      from.transferTo(to);
+      to.complete();
+    }
+    clockMillis += time.toMillis();
+    run(1, false);
   }
 
   void snapshot() throws IOException {

@@ -138,7 +138,12 @@ final class BuilderIT {
   void newLimitOfTheHistoryWaitsForAPeriodThatOutlastsRestarts() {
     Duration period = Duration.ofSeconds(3);
     EmbeddedSetup limited = at("a").keepingHistory(period);
-    limited.open().close();
+    try (Metastore store = limited.open()) {
+      // A new store records times once it has its cluster version.
+      Await.until(
+          "a recorded time",
+          () -> !store.origins(Keys.all(), List.of(store.put("/k", "").revision())).isEmpty());
+    }
     assertTrue(keepsFirstWrite(at("a").keepingAllHistory(), period.plusSeconds(1)));
     long began = System.nanoTime();
     Await.until("a compaction", () -> !keepsFirstWrite(limited, period.dividedBy(3)));

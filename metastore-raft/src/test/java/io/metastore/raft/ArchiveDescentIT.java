@@ -100,6 +100,20 @@ class ArchiveDescentIT {
     }
   }
 
+  @Test
+  void aRestoredMemberThatIsAlsoForcedReplacesItsAncestor() throws Exception {
+    try (TestCluster cluster = cluster("cluster", "memory")) {
+      SeriesSummary first = awaitChosen(startAndPut(cluster));
+      awaitChosen(put(cluster.node("n1"), "key", "mistake"));
+      cluster.stop("n1");
+      FileTrees.delete(cluster.data("n1"));
+      restore(cluster, "memory", first, RestorePoint.atRevision(first.revision()));
+      cluster.startForced("n1");
+      cluster.awaitReady();
+      assertNotEquals(first.series(), awaitChosen(put(cluster.node("n1"), "key", "new")).series());
+    }
+  }
+
   private static Ancestor asAncestor(SeriesSummary one) {
     return Ancestor.newBuilder()
         .setClusterId(one.series().clusterId())

@@ -2,6 +2,7 @@ package io.metastore.backup.archive;
 
 import io.metastore.backup.BackupException;
 import io.metastore.backup.location.Location;
+import io.metastore.core.message.Ancestor;
 import io.metastore.core.message.Descent;
 import io.metastore.core.message.SeriesMark;
 import java.io.IOException;
@@ -182,7 +183,7 @@ public record ArchiveChoice(List<SeriesSummary> all) {
   }
 
   /** Returns true if a history has taken the place of another one. */
-  private static boolean succeeds(SeriesSummary next, SeriesSummary old) {
+  private static boolean succeeds(SeriesSummary next, SeriesSummary old) throws IOException {
     Optional<SeriesMark> seen = next.saw(old);
     if (seen.isEmpty() || !next.isRelatedTo(old)) {
       return (seen.isPresent() && old.revision() == 1) || succeedsWithoutRecord(next, old);
@@ -190,10 +191,10 @@ public record ArchiveChoice(List<SeriesSummary> all) {
     // A forced cluster keeps the id, and goes on with a log that may be ahead of its store.
     boolean keptLog =
         next.descent().getId() == old.descent().getId() && next.origin().getStart().getHash() != 0;
+    Optional<Ancestor> left = next.left(old);
     boolean lacksNothing =
-        next.left(old)
-            .filter(at -> at.getRevision() >= old.revision() || (keptLog && next.startsAfter(old)))
-            .isPresent();
+        left.isPresent()
+            && (left.get().getRevision() >= old.revision() || (keptLog && next.passesEndOf(old)));
     boolean onPurpose = next.descent().getSeenList().contains(old.mark());
     if (seen.get().equals(old.mark()) && (lacksNothing || onPurpose)) {
       return true;

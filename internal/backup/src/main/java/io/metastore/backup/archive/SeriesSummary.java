@@ -182,8 +182,12 @@ public record SeriesSummary(
     if (startsAfter(other) && !other.startsAfter(this)) {
       return true;
     }
-    return progress.compare(this, other) > 0
-        && (startsAfter(other) || (revision() >= other.revision() && hasEntry(other.logEnd)));
+    return progress.compare(this, other) > 0 && passesEndOf(other);
+  }
+
+  /** Returns true if this series begins after another one, or has that one's last entry. */
+  boolean passesEndOf(SeriesSummary other) throws IOException {
+    return startsAfter(other) || (revision() >= other.revision() && hasEntry(other.logEnd));
   }
 
   private boolean hasEntry(LogPosition place) throws IOException {

@@ -61,7 +61,11 @@ public final class StoredDescent {
     WriteBatch batch = new WriteBatch();
     try (PublishedView view = StoreMeta.publish(engine)) {
       Descent old = of(view.view());
-      Descent next = after(clusterId, old, view.state().revision()).setId(old.getId()).build();
+      Descent next =
+          after(clusterId, old, view.state().revision())
+              .setId(old.getId())
+              .addAllSeen(old.getSeenList())
+              .build();
       batch.put(Keyspace.META, KEY, next.toByteArray());
     }
     engine.commit(batch);

@@ -214,6 +214,25 @@ final class ArchiveHistoriesTest {
     assertChosen();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aForcedClusterWhoseStoreWasBehindCountsIfItsLogWasNot(boolean hasLog) throws IOException {
+    ArchivingCluster forced = production.force();
+    long entries = random.nextLong();
+    random.setSeed(entries);
+    production.run(2, true);
+    production = forced.start();
+    if (hasLog) {
+      random.setSeed(entries);
+    }
+    production.run(3, true);
+    if (hasLog) {
+      assertChosen();
+    } else {
+      assertRefused();
+    }
+  }
+
   private void foundWithAnEarlierRelease() throws IOException {
     target.files.clear();
     production = production.withoutDescent(1, 1).start();

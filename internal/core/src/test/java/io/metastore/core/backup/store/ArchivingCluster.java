@@ -93,6 +93,14 @@ final class ArchivingCluster {
     return new ArchivingCluster(archive, temp, random, 31 * clusterId + revision + bump, next);
   }
 
+  /** Returns a forced cluster whose store is at the present entry. */
+  ArchivingCluster force() {
+    var next = StoredDescent.after(clusterId, descent, revision()).setId(descent.getId());
+    var forced = new ArchivingCluster(archive, temp, random, clusterId + 1, next.build());
+    forced.end = end;
+    return forced;
+  }
+
   /** Returns a cluster on copies of the data directories. */
   ArchivingCluster copy() {
     var copy = new ArchivingCluster(archive, temp, random, clusterId, descent);

@@ -55,6 +55,16 @@ public final class Hooks {
             ? super.get()
             : (T) task.locals.computeIfAbsent(this, key -> initial.get());
       }
+
+      @Override
+      public void set(T value) {
+        Scheduler.Task task = Scheduler.runningIfAny();
+        if (task == null) {
+          super.set(value);
+        } else {
+          task.locals.put(this, value);
+        }
+      }
     };
   }
 

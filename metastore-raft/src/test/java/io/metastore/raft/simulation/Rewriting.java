@@ -35,6 +35,7 @@ final class Rewriting extends ClassVisitor {
           "java/util/concurrent/locks/ReentrantLock", HERE + "SimulatedLock",
           "java/util/concurrent/CountDownLatch", HERE + "SimulatedLatch",
           "java/util/concurrent/Semaphore", HERE + "SimulatedSemaphore",
+          "io/metastore/core/task/Signals", HERE + "SimulatedSemaphore",
           "java/util/concurrent/LinkedBlockingQueue", HERE + "SimulatedQueue");
 
   /** Replaced calls. Each has a hook of the same name. */

@@ -15,6 +15,9 @@ final class SimulatedClasses extends ClassLoader {
   private static final String SIMULATION = "io.metastore.raft.simulation.";
   private static final String MESSAGES = "io.metastore.core.message.";
 
+  /** Waits only on a full heap, which is not simulated. */
+  private static final String TASK_ERRORS = "io.metastore.api.host.TaskErrors";
+
   private final SpecialPaths paths;
   private final List<Planted> planted;
 
@@ -60,7 +63,8 @@ final class SimulatedClasses extends ClassLoader {
       }
       byte[] original = paths.marked(name, in.readAllBytes());
       boolean isProduct = !name.startsWith(SIMULATION) && !name.startsWith(MESSAGES);
-      byte[] bytes = isProduct ? Rewriting.rewrite(original, planted) : original;
+      byte[] bytes =
+          isProduct && !name.equals(TASK_ERRORS) ? Rewriting.rewrite(original, planted) : original;
       return defineClass(name, bytes, 0, bytes.length);
     } catch (IOException e) {
       throw new ClassNotFoundException(name, e);

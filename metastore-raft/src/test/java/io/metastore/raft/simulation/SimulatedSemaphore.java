@@ -13,6 +13,11 @@ public final class SimulatedSemaphore extends Semaphore {
   private final transient List<Task> waiting = new ArrayList<>();
   private int permits;
 
+  /** Creates a semaphore without permits. */
+  public SimulatedSemaphore() {
+    this(0);
+  }
+
   /** Creates a semaphore. */
   public SimulatedSemaphore(int permits) {
     super(0);

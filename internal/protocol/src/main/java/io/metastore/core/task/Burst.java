@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Burst {
   // Null outside a burst: a value would keep this class loader as long as the thread lives.
-  private static final ThreadLocal<@Nullable Burst> OWN = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable Burst> OWN = ThreadLocal.withInitial(() -> null);
 
   private final Deque<Runnable> handovers = new ArrayDeque<>(2);
 

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +54,7 @@ final class Lifecycle {
   private final AtomicBoolean outcomeDecided = new AtomicBoolean();
   private final CompletableFuture<Void> outcome = new CompletableFuture<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
+  private final Consumer<Throwable> stopAgain = cause -> stop(cause, true);
   // Changes once, before any call fails for that reason.
   private volatile boolean restarts;
 
@@ -137,12 +139,25 @@ final class Lifecycle {
     // timer, the state machine, the engine and the directory.
   }
 
-  /** The one way out for errors, of the scope's tasks and of Ratis' threads. Does not wait. */
+  /**
+   * The one way out for errors, of the scope's tasks and of Ratis' threads. Waits only for heap.
+   */
   void fail(Throwable reported) {
     // A failed task interrupts the others. Their errors may arrive here first, and must not hide
     // it.
     Throwable cause = scope.failure().orElse(reported);
     boolean first = outcomeDecided.compareAndSet(false, true);
+    try {
+      stop(cause, first);
+    } catch (OutOfMemoryError e) {
+      // No later call completes the outcome, so the first one must outlast a full heap.
+      if (first) {
+        TaskErrors.handle(cause, stopAgain);
+      }
+    }
+  }
+
+  private void stop(Throwable cause, boolean first) {
     if (first) {
       restarts = !(cause instanceof RemovedException || cause instanceof StartException);
     }
@@ -171,7 +186,7 @@ final class Lifecycle {
     stopRequested.join();
     try {
       // On a full heap the steps would fail, or miss their deadlines.
-      if (outcome.isCompletedExceptionally()) {
+      if (outcomeDecided.get()) {
         TaskErrors.awaitRoom();
       }
       if (autopilot != null) {

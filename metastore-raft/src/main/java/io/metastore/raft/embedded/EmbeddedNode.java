@@ -146,6 +146,7 @@ final class EmbeddedNode implements AutoCloseable {
         run.successor().cancel(false);
         return;
       } catch (ExecutionException e) {
+        TaskErrors.awaitRoom();
         if (System.nanoTime() - began > STABLE.toNanos()) {
           attempts = 0;
         }

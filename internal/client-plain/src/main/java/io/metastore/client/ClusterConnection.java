@@ -59,14 +59,16 @@ final class ClusterConnection implements AutoCloseable {
     this(RemoteSetup.of(options), null);
   }
 
-  /** Opens a connection, which goes on with the members that a former one has found. */
+  /** Opens a connection, which goes on with the members and the user of a former one. */
   ClusterConnection(RemoteSetup setup, @Nullable ClusterConnection former) {
     ConnectOptions options = setup.options();
     tls = options.endpoints().getFirst().getScheme().equals("https") ? open(options.tls()) : null;
     // One thread is enough: it only moves messages, and callers wait on their own threads.
     loop = new ConnectionLoop();
     Duration timeout = options.requestTimeout();
-    session = UserSource.of(setup).map(user -> new Session(this, user, timeout)).orElse(null);
+    Optional<UserSource> source =
+        former == null ? UserSource.of(setup) : former.session().map(Session::source);
+    session = source.map(user -> new Session(this, user, timeout)).orElse(null);
     alternatives = options.endpoints().size() > 1 || options.followsMembers();
     endpoints = new EndpointList(this, options, former == null ? null : former.endpoints);
     failover = new EndpointFailover(this, endpoints, timeout);

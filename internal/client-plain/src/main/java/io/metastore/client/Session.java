@@ -80,6 +80,11 @@ final class Session {
     return source.user();
   }
 
+  /** Returns the source of the user, which has a password that this client has changed. */
+  UserSource source() {
+    return source;
+  }
+
   /** Takes a changed password for further logins, if it is this user's. */
   void passwordChanged(String name, String password) {
     if (source.fixed() && name.equals(user().name())) {

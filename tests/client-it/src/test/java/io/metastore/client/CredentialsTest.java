@@ -61,6 +61,21 @@ final class CredentialsTest {
   }
 
   @Test
+  @Tag("long")
+  void connectionAfterAnErrorKnowsAChangedPassword() {
+    try (Metastore server = Patient.openServer()) {
+      ConnectOptions options =
+          Patient.to(server.endpoints().getFirst().toString()).asUser("root", "old");
+      try (ClusterConnection first = new ClusterConnection(options)) {
+        first.session().orElseThrow().passwordChanged("root", "new");
+        try (ClusterConnection next = new ClusterConnection(RemoteSetup.of(options), first)) {
+          assertEquals("new", next.session().orElseThrow().user().password());
+        }
+      }
+    }
+  }
+
+  @Test
   void supplierIsNeverIgnored() {
     ConnectOptions options = ConnectOptions.to("http://127.0.0.1:1");
     User user = new User("a", "b");

@@ -2,6 +2,7 @@ package io.metastore.client;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.AutoCluster;
 import io.metastore.api.Delete;
 import io.metastore.api.ElectionCandidate;
 import io.metastore.api.EmbeddedSetup;
@@ -13,6 +14,7 @@ import io.metastore.api.Metastore;
 import io.metastore.api.PrefixCache;
 import io.metastore.api.WatchEvent;
 import io.metastore.api.WatchOptions;
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import java.io.BufferedReader;
@@ -23,6 +25,8 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,8 +37,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Program with a cluster of two members and a client, for {@link TaskErrorsIT}. It reads a command
- * from each line, and answers with a line. Its recipes live as long as their stores.
+ * Program with a cluster of two members and a client, or with one instance, for {@link
+ * TaskErrorsIT}. It reads a command from each line, and answers with a line. Its recipes live as
+ * long as their stores.
  */
 final class HostProgram {
   /** Read by {@link ErrorInjector}. */
@@ -91,15 +96,48 @@ final class HostProgram {
     }
   }
 
+  private static EmbeddedSetup setup() {
+    return Metastore.inMemory()
+        .withRequestTimeout(TIMEOUT)
+        .withMemory(16 << 20)
+        .withElections(Duration.ofMillis(50), Duration.ofMillis(400));
+  }
+
+  /** Opens an instance with automatic membership and both kinds of backups. */
+  private static List<HostProgram> openInstance(Path backups) throws IOException {
+    String address = "127.0.0.1:" + FreePorts.next();
+    Path archive = Files.createDirectories(backups.resolve("archive"));
+    Path snapshots = Files.createDirectories(backups.resolve("snapshots"));
+    Metastore store =
+        setup()
+            .inCluster(
+                AutoCluster.of("t", List.of(address))
+                    .withFounders(1)
+                    .withPeerUrl(URI.create("http://" + address)))
+            .backingUp(BackupPlan.archive(archive.toUri()).withLogInterval(Duration.ofSeconds(1)))
+            .backingUp(BackupPlan.snapshots(snapshots.toUri()))
+            .open();
+    return List.of(new HostProgram(store, "instance"));
+  }
+
+  /** Returns true if the members take a write, and false if one reports that it has ended. */
+  private static boolean recover(List<HostProgram> users) {
+    return Await.answer(
+        "writes or a failure",
+        () -> {
+          if (users.stream().anyMatch(user -> user.store.failure().isPresent())) {
+            return false;
+          }
+          users.forEach(user -> user.store.put("/k", ""));
+          return true;
+        });
+  }
+
   private static List<HostProgram> open() {
     Map<String, URI> members = new TreeMap<>();
     List.of("a", "b")
         .forEach(name -> members.put(name, URI.create("http://127.0.0.1:" + FreePorts.next())));
-    EmbeddedSetup setup =
-        Metastore.inMemory()
-            .withRequestTimeout(TIMEOUT)
-            .withMemory(16 << 20)
-            .withElections(Duration.ofMillis(50), Duration.ofMillis(400));
+    EmbeddedSetup setup = setup();
     Metastore a =
         setup
             .asMember("a", members, "t")
@@ -149,10 +187,15 @@ final class HostProgram {
               System.exit(1);
             });
     var commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    List<HostProgram> users = open();
+    String backups = System.getProperty("backups");
+    List<HostProgram> users = backups == null ? open() : openInstance(Path.of(backups));
     for (String command = commands.readLine(); command != null; command = commands.readLine()) {
       if (command.equals("fill")) {
         fillHeap();
+        if (!recover(users)) {
+          System.out.println("> ended");
+          continue;
+        }
       }
       if (command.equals("reopen")) {
         users.forEach(HostProgram::close);

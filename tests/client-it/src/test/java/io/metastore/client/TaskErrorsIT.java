@@ -8,13 +8,18 @@ import com.sun.jdi.ThreadReference;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.ShortJvm;
 import io.metastore.testkit.TestThread;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +38,7 @@ final class TaskErrorsIT {
           ".*(/action|reply|scan-|list-|-thread|groupManagement|Election|founder|arrival|admission|shutdown).*");
 
   private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+  private final Semaphore restarts = new Semaphore(0);
   @TempDir private Path folder;
 
   private void listen(Process program) {
@@ -47,6 +53,7 @@ final class TaskErrorsIT {
                       answers.add(line);
                     } else {
                       System.out.println(line);
+                      restarts.release(line.contains("failed, and starts again") ? 1 : 0);
                     }
                   });
           answers.add("the program has ended");
@@ -72,9 +79,11 @@ final class TaskErrorsIT {
     Process program = new ProcessBuilder(command).redirectErrorStream(true).start();
     try {
       listen(program);
-      for (String step : List.of("check", "fill", "check")) {
-        assertEquals("> works", ask(program, step), step);
-      }
+      assertEquals("> works", ask(program, "check"));
+      String answer = ask(program, "fill");
+      // A member whose close has missed a deadline on the full heap must not start again.
+      assertEquals("> works", answer.equals("> ended") ? ask(program, "reopen") : answer);
+      assertEquals("> works", ask(program, "check"));
     } finally {
       program.destroyForcibly().waitFor();
     }
@@ -99,6 +108,48 @@ final class TaskErrorsIT {
         inject(injector, kind);
       }
     }
+  }
+
+  @Test
+  @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void tasksOfAutopilotAndBackupsRunAgain() throws Exception {
+    try (ErrorInjector injector =
+        new ErrorInjector(HostProgram.class, "-Djava.io.tmpdir=" + folder, "-Dbackups=" + folder)) {
+      listen(injector.process());
+      assertEquals("> works", ask(injector.process(), "check"));
+      for (String task :
+          List.of(
+              "steering",
+              "departures",
+              "report",
+              "tick",
+              "lookout",
+              "archive",
+              "archive-watch",
+              "archive-snapshots",
+              "snapshots")) {
+        List<ThreadReference> found = threads(injector, ".*/" + task);
+        assertEquals(1, found.size(), task);
+        inject(injector, kind(found.getFirst().name()));
+        Await.until(task + " is logged", () -> restarts.tryAcquire());
+      }
+      long archived = archivedFiles();
+      while (archivedFiles() <= archived) {
+        assertEquals("> works", ask(injector.process(), "check"));
+      }
+    }
+  }
+
+  private long archivedFiles() {
+    return Await.answer(
+        "the archive's files",
+        () -> {
+          try (Stream<Path> files = Files.walk(folder.resolve("archive"))) {
+            return files.count();
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
   }
 
   private void inject(ErrorInjector injector, String kind) throws Exception {

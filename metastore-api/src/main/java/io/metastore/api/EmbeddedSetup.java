@@ -229,12 +229,16 @@ public final class EmbeddedSetup {
    * watched, but every key keeps its present value. In a cluster, the leader's limit applies.
    */
   public EmbeddedSetup keepingHistory(Duration time) {
-    return with(options().keepingHistory(time));
+    return with(options().keepingHistory(time)).edit(copy -> copy.defaultHistory = false);
+  }
+
+  EmbeddedSetup keepingByDefault(Duration time) {
+    return keepingHistory(time).edit(copy -> copy.defaultHistory = true);
   }
 
   /** Limits the history by the number of revisions instead of their age; 0 keeps all. */
   public EmbeddedSetup keepingRevisions(long count) {
-    return with(options().keepingRevisions(count));
+    return with(options().keepingRevisions(count)).edit(copy -> copy.defaultHistory = false);
   }
 
   /** Removes the limit of the history, which then grows until {@link Metastore#compact}. */
@@ -340,6 +344,14 @@ public final class EmbeddedSetup {
   /** Returns the time of {@link #finalizingUpgradesAfter}; empty by default. */
   public Optional<Duration> finalizeUpgradesAfter() {
     return Optional.ofNullable(values.finalizeAfter);
+  }
+
+  /**
+   * Returns true if the history has a limit that the program has not chosen. That limit deletes
+   * nothing during its first period in a used directory.
+   */
+  public boolean hasDefaultHistory() {
+    return values.defaultHistory;
   }
 
   /** Returns the size of {@link #withRequestLimit}; empty by default. */

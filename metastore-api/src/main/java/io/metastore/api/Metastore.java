@@ -61,7 +61,7 @@ public interface Metastore extends AutoCloseable {
 
   /** Like {@link #embedded}, for a store that leaves nothing behind when it is closed. */
   static EmbeddedSetup inMemory() {
-    return EmbeddedSetup.of(OpenOptions.inMemory()).keepingHistory(EmbeddedSetup.HISTORY);
+    return EmbeddedSetup.of(OpenOptions.inMemory()).keepingByDefault(EmbeddedSetup.HISTORY);
   }
 
   /**

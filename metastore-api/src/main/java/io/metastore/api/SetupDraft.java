@@ -13,6 +13,7 @@ final class SetupDraft {
   @Nullable AutoCluster cluster;
   @Nullable InetSocketAddress peerListen;
   boolean needsPeers;
+  boolean defaultHistory;
   List<BackupPlan> backups = List.of();
   @Nullable Duration finalizeAfter;
   // Both are 0 for the default.
@@ -29,6 +30,7 @@ final class SetupDraft {
     copy.cluster = cluster;
     copy.peerListen = peerListen;
     copy.needsPeers = needsPeers;
+    copy.defaultHistory = defaultHistory;
     copy.backups = backups;
     copy.finalizeAfter = finalizeAfter;
     copy.requestBytesMax = requestBytesMax;

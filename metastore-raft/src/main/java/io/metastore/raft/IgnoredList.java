@@ -4,8 +4,12 @@ import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.protocol.logging.LogLine;
-import io.metastore.raft.directory.DataDirectory;
-import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.join.ClusterProbe;
+import io.metastore.raft.join.RunningCluster;
+import io.metastore.raft.options.ClusterEntry;
+import io.metastore.raft.options.PeerUrls;
+import java.io.IOException;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,13 +17,13 @@ import org.slf4j.LoggerFactory;
  * Finds a store that has always been alone, but whose options list other members. A member with
  * data ignores that list, so several such stores would each be a cluster of one.
  */
-record IgnoredList(NodeOptions options, DataDirectory.Identity identity, PublishedViews views) {
+record IgnoredList(NodeStart start, PublishedViews views) {
   private static final Logger LOG = LoggerFactory.getLogger(IgnoredList.class);
 
   /** Returns true for such a store. That is certain only when the member has replayed its log. */
   boolean applies() {
-    if (identity.founders().size() != 1
-        || options.cluster().initialCluster().size() == 1
+    if (start.directory().identity().founders().size() != 1
+        || addresses().size() == 1
         || views.isDistrusted()) {
       return false;
     }
@@ -29,10 +33,39 @@ record IgnoredList(NodeOptions options, DataDirectory.Identity identity, Publish
     }
   }
 
+  private List<String> addresses() {
+    return start.options().cluster().initialCluster().values().stream()
+        .map(PeerUrls::address)
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * Returns true for the founder of a cluster whose listed members add themselves, unless one of
+   * them runs in another cluster. The store must be ready: of two such stores that start at once,
+   * at least one then finds the other.
+   */
+  boolean awaitsJoins() {
+    String own = PeerUrls.address(start.options().member().advertisePeerUrls());
+    return start.options().cluster().entry() == ClusterEntry.FOUND_OR_JOIN
+        && start.directory().identity().founders().containsValue(own)
+        && addresses().stream().filter(at -> !at.equals(own)).noneMatch(this::isOfAnotherCluster);
+  }
+
+  private boolean isOfAnotherCluster(String address) {
+    try {
+      RunningCluster found = new ClusterProbe(start.stranger()).ask(address, ClusterProbe.STEP_MAX);
+      return !found.partial() && found.id() != start.directory().identity().clusterId();
+    } catch (IOException e) {
+      LOG.debug("no cluster at {}", address, e);
+      return false;
+    }
+  }
+
   void warn() {
     if (applies()) {
       LogLine.warn(LOG)
-          .addKeyValue("name", identity.name())
+          .addKeyValue("name", start.options().member().name())
           .log(
               "this member has always been alone, and ignores the other members in its list."
                   + " To grow its cluster, add them with empty data directories");

@@ -19,7 +19,6 @@ import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.options.TuningOptions;
-import io.metastore.raft.ratis.RatisClassPathCheck;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -68,8 +67,7 @@ public interface Node extends AutoCloseable {
   static Node startWith(
       NodeOptions options, @Nullable AutoCluster automatic, List<BackupPlan> backups)
       throws StartException, InterruptedException {
-    RatisClassPathCheck.check();
-    return NodeStart.run(options, automatic, backups);
+    return NodeStart.run(options, automatic, backups, /* defaultHistory= */ false);
   }
 
   /** Returns true if a directory has the data of a member. */

@@ -14,6 +14,7 @@ import io.metastore.raft.lifecycle.CloseSequence;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.NodeOptionsCheck;
 import io.metastore.raft.options.StartException;
+import io.metastore.raft.ratis.RatisClassPathCheck;
 import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.LocalPeer;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param stranger its end of connections, without its ids
  * @param automatic settings of automatic membership, or of the {@link WayBack} from it; otherwise
  *     null
+ * @param defaultHistory true if nobody has chosen the limit of the history
  * @param closing has a step for each part that is open
  */
 record NodeStart(
@@ -38,6 +40,7 @@ record NodeStart(
     DataDirectory directory,
     @Nullable AutoCluster automatic,
     Backups backups,
+    boolean defaultHistory,
     CloseSequence closing) {
   // Far longer than any step takes, even on an overloaded machine. A longer step hangs.
   private static final Duration CLOSE_STEP_MAX = Duration.ofSeconds(10);
@@ -47,9 +50,15 @@ record NodeStart(
    *
    * @throws StartException if the options or the data cannot be used; nothing is left running
    */
-  static RaftNode run(NodeOptions options, @Nullable AutoCluster automatic, List<BackupPlan> plans)
+  static RaftNode run(
+      NodeOptions options,
+      @Nullable AutoCluster automatic,
+      List<BackupPlan> plans,
+      boolean defaultHistory)
       throws StartException, InterruptedException {
-    NodeStart start = prepare(options, automatic, Backups.of(plans, options, automatic != null));
+    RatisClassPathCheck.check();
+    NodeStart start =
+        prepare(options, automatic, Backups.of(plans, options, automatic != null), defaultHistory);
     try {
       RaftNode node = new RaftNode(start);
       node.run(new ClusterProbe(start.stranger), start.closing);
@@ -67,7 +76,8 @@ record NodeStart(
     }
   }
 
-  private static NodeStart prepare(NodeOptions given, @Nullable AutoCluster wanted, Backups backups)
+  private static NodeStart prepare(
+      NodeOptions given, @Nullable AutoCluster wanted, Backups backups, boolean defaultHistory)
       throws StartException, InterruptedException {
     Map<String, AutoCloseable> reserved = new HashMap<>();
     NodeOptions chosen =
@@ -90,7 +100,8 @@ record NodeStart(
                       backups.archive().filter(BackupPlan::restoresLostCluster).orElse(null))
                   .identity();
       DataDirectory directory = StartingDirectory.open(options, identity, stranger, opened);
-      return new NodeStart(options, stranger, directory, automatic, backups, closing);
+      return new NodeStart(
+          options, stranger, directory, automatic, backups, defaultHistory, closing);
     } catch (StartException | InterruptedException | RuntimeException | Error e) {
       closing.abandon(e);
       throw e;

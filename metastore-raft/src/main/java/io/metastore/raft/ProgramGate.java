@@ -1,11 +1,14 @@
 package io.metastore.raft;
 
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.core.task.Failures;
 import io.metastore.raft.lifecycle.LocalStore;
+import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.StartException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -20,7 +23,7 @@ import java.util.function.Function;
  * Unlike a client, the program has no other member to try. A call that times out here has had no
  * effect.
  *
- * <p>For MetaStore's own use. Thread-safe; only {@link #awaitReady} blocks.
+ * <p>For MetaStore's own use. Thread-safe; only the methods of a start block.
  */
 public final class ProgramGate {
   private static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
@@ -48,6 +51,13 @@ public final class ProgramGate {
   /** Returns the gate of a member that {@link Node#start} has returned. */
   public static ProgramGate of(Node node) {
     return ((RaftNode) node).programGate;
+  }
+
+  /** Does what {@link Node#startWith} does, with the further settings of a program. */
+  public static Node start(NodeOptions options, EmbeddedSetup setup)
+      throws StartException, InterruptedException {
+    return NodeStart.run(
+        options, setup.cluster().orElse(null), setup.backups(), setup.hasDefaultHistory());
   }
 
   /**
@@ -111,6 +121,11 @@ public final class ProgramGate {
    */
   public boolean ignoresItsList() {
     return node.ignoredList.applies() && node.replication.ratis().isSoleVoter();
+  }
+
+  /** Returns true if the others of such a list may yet join this store. Asks them. */
+  public boolean awaitsItsList() {
+    return node.ignoredList.awaitsJoins();
   }
 
   /** Stops the member because of a failure. Does not wait. */

@@ -116,9 +116,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
     timer = ScopeTimer.start(timerScope);
 
     replication = new Replication(start, memory, disks, views, timer, damage);
-    upkeep =
-        new StoreUpkeep(
-            options, directory, memory, engine, views, readers.replies, replication.clock());
+    upkeep = new StoreUpkeep(start, memory, engine, views, readers.replies, replication.clock());
     clients =
         new ClientServices(
             options, memory, views, readers, replication, upkeep.maintenance(), timer);
@@ -135,7 +133,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
         automatic == null
             ? null
             : new Autopilot(automatic, replication.piloted(), start.stranger());
-    ignoredList = new IgnoredList(options, directory.identity(), views);
+    ignoredList = new IgnoredList(start, views);
     programGate = new ProgramGate(this);
     var unused = timerFailure.thenAccept(lifecycle::fail);
   }

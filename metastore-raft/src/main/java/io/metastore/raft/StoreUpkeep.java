@@ -26,6 +26,7 @@ import io.metastore.raft.apply.ReplaceableEngine;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.lifecycle.CloseSequence;
+import io.metastore.raft.maintenance.HistoryLimit;
 import io.metastore.raft.maintenance.StoreMaintenance;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.NodeOptions;
@@ -53,6 +54,7 @@ final class StoreUpkeep {
 
   private final NodeOptions options;
   private final DataDirectory directory;
+  private final boolean defaultHistory;
   private final StoreFolders folders;
   private final boolean replica;
   private final MemoryBudget memory;
@@ -70,15 +72,15 @@ final class StoreUpkeep {
   private volatile CopyProgress copy = new CopyProgress();
 
   StoreUpkeep(
-      NodeOptions options,
-      DataDirectory directory,
+      NodeStart start,
       MemoryBudget memory,
       ReplaceableEngine engine,
       PublishedStore views,
       LargeReplies replies,
       InstantSource clock) {
-    this.options = options;
-    this.directory = directory;
+    this.options = start.options();
+    this.directory = start.directory();
+    this.defaultHistory = start.defaultHistory();
     this.folders = directory.folders();
     this.replica = directory.identity().replica();
     this.memory = memory;
@@ -187,7 +189,8 @@ final class StoreUpkeep {
     } else {
       startWriters(scope, applyLoop, retention);
     }
-    new StoreMaintenance(store, log::status, views, quota, options.metrics(), directory)
+    var past = HistoryLimit.past(directory, views, defaultHistory);
+    new StoreMaintenance(store, log::status, views, quota, options.metrics(), past)
         .start(options.maintenance(), contents, log::leadsReplicas, instance, scope);
   }
 

@@ -15,7 +15,7 @@ import java.util.Optional;
 public enum ClusterNote {
   /** The member has run with automatic membership. */
   INSTANCE("automatic-member"),
-  /** The history has a limit. The text is its length in seconds, and the time of its start. */
+  /** The history has the default limit. The text says since when. */
   HISTORY("history-limit"),
 
   /** The cluster began with a backup. The text is the hash of the backup's contents. */

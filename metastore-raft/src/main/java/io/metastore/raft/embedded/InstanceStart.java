@@ -1,14 +1,13 @@
 package io.metastore.raft.embedded;
 
 import io.metastore.api.AutoCluster;
-import io.metastore.api.backup.BackupPlan;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.core.task.Failures;
 import io.metastore.raft.Node;
 import io.metastore.raft.ProgramGate;
 import io.metastore.raft.options.MisplacedException;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
-import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
@@ -17,11 +16,12 @@ final class InstanceStart {
   private InstanceStart() {}
 
   /** Leaves nothing running if it fails. */
-  static Node run(NodeOptions options, AutoCluster settings, List<BackupPlan> backups)
+  static Node run(NodeOptions options, EmbeddedSetup setup)
       throws StartException, InterruptedException {
+    AutoCluster settings = setup.cluster().orElseThrow();
     long began = System.nanoTime();
     while (true) {
-      Node node = Node.startWith(options, settings, backups);
+      Node node = ProgramGate.start(options, setup);
       boolean ready = false;
       try {
         ProgramGate.of(node).awaitReady(began, settings.startTimeout());

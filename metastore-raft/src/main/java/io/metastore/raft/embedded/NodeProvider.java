@@ -46,6 +46,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /** Provider of embedded stores: each is a node in this JVM. */
@@ -195,15 +196,17 @@ public final class NodeProvider implements EmbeddedProvider {
             given.maintenance(),
             given.serverVersion(),
             monitor.receiver());
+    boolean lastingAndNew = options.directory().filter(path -> !Node.hasData(path)).isPresent();
     Node node =
-        automatic.isPresent()
-            ? InstanceStart.run(ofNode, automatic.get(), setup.backups())
-            : Node.startWith(ofNode, null, setup.backups());
+        automatic.isPresent() ? InstanceStart.run(ofNode, setup) : ProgramGate.start(ofNode, setup);
     try {
       monitor.observe(node, ofNode.maintenance().quotaBytes());
       setup.finalizeUpgradesAfter().ifPresent(node::finalizeUpgradesAfter);
       if (automatic.isEmpty() && isAlone(node, options.requestTimeout())) {
         awaitReady(node);
+        if (lastingAndNew) {
+          awaitFounded(node);
+        }
       }
       if (automatic.isEmpty()) {
         requireListedCluster(node, ofNode.member().dataDirectory());
@@ -223,7 +226,7 @@ public final class NodeProvider implements EmbeddedProvider {
     if (gate.ignoresItsList()) {
       awaitReady(node);
     }
-    if (gate.ignoresItsList()) {
+    if (gate.ignoresItsList() && !gate.awaitsItsList()) {
       throw new StartException(
           "the store in "
               + directory
@@ -253,6 +256,15 @@ public final class NodeProvider implements EmbeddedProvider {
       if (node.terminated().isDone()) {
         throw new StartException("the node stopped during its start, see its log");
       }
+    }
+  }
+
+  /** Only the first run sets the cluster's version by itself, so it must not close before that. */
+  private static void awaitFounded(Node node) throws StartException, InterruptedException {
+    try {
+      node.ready().get();
+    } catch (ExecutionException e) {
+      throw new StartException("the node stopped during its start, see its log", e);
     }
   }
 

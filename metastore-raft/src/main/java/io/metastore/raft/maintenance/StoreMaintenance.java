@@ -6,7 +6,6 @@ import io.metastore.core.MetadataStore;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.compact.AutoCompaction;
 import io.metastore.core.compact.PeriodicCompaction;
-import io.metastore.core.compact.RecordedAges;
 import io.metastore.core.compact.RevisionCompaction;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.consensus.NodeMetrics;
@@ -21,7 +20,6 @@ import io.metastore.core.quota.Quota;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.task.Ticks;
 import io.metastore.protocol.logging.LogLine;
-import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.options.MaintenanceOptions;
 import java.time.Duration;
 import java.util.Optional;
@@ -55,7 +53,7 @@ public final class StoreMaintenance {
   private final PublishedViews views;
   private final Quota quota;
   private final NodeMetrics metrics;
-  private final DataDirectory directory;
+  private final PeriodicCompaction.Past past;
 
   /** Creates the maintenance without starting it. */
   public StoreMaintenance(
@@ -64,8 +62,8 @@ public final class StoreMaintenance {
       PublishedViews views,
       Quota quota,
       NodeMetrics metrics,
-      DataDirectory directory) {
-    this.directory = directory;
+      PeriodicCompaction.Past past) {
+    this.past = past;
     this.store = store;
     this.consensus = consensus;
     this.views = views;
@@ -101,14 +99,10 @@ public final class StoreMaintenance {
   }
 
   private Optional<AutoCompaction> policy(MaintenanceOptions options) {
-    long sinceMicros = HistoryLimit.note(directory, options.compactionPeriod());
     if (options.compactionPeriod().isPositive()) {
       return Optional.of(
           new PeriodicCompaction(
-              options.compactionPeriod(),
-              views.state().revision(),
-              System.nanoTime(),
-              new RecordedAges(views::acquire, sinceMicros)));
+              options.compactionPeriod(), views.state().revision(), System.nanoTime(), past));
     }
     return options.compactionRevisions() > 0
         ? Optional.of(new RevisionCompaction(options.compactionRevisions()))

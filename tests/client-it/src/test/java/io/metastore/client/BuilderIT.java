@@ -20,6 +20,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
+import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -29,7 +30,9 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -86,6 +89,31 @@ final class BuilderIT {
   }
 
   @Test
+  void firstFounderStartsAgainBeforeItsPeersJoin() {
+    URI a = URI.create("http://127.0.0.1:" + FreePorts.next());
+    URI b = URI.create("http://127.0.0.1:" + FreePorts.next());
+    BiFunction<String, String, EmbeddedSetup> listed =
+        (directory, name) ->
+            at(directory)
+                .asMember(name, Map.of("a", a, "b", b), "shop")
+                .withBootstrap(new Bootstrap.FoundOrJoin());
+    listed.apply("waiting", "a").open().close();
+    listed.apply("waiting", "a").open().close();
+    at("a").asMember("a", a, "shop").open().close();
+    at("a").asMember("a", a, "shop").joining(a).open().close();
+    at("lone").asMember("b", b, "shop").open().close();
+    try (Metastore first = listed.apply("a", "a").open()) {
+      first.put("/k", "v");
+      Exception refusal =
+          assertThrows(RefusedException.class, () -> listed.apply("lone", "b").open().close());
+      assertTrue(refusal.toString().contains("has always been alone"), refusal::toString);
+      try (Metastore second = listed.apply("b", "b").open()) {
+        assertTrue(Await.answer("the key", () -> second.get("/k")).isPresent());
+      }
+    }
+  }
+
+  @Test
   void singleStoresWithFurtherOptionsHaveTheirOwnClusterIds() throws Exception {
     Certificate own = Certificate.make(folder, "own");
     TlsSource tls = TlsSource.ofPem(own.certificate(), own.key(), own.certificate());
@@ -135,15 +163,61 @@ final class BuilderIT {
   }
 
   @Test
-  void newLimitOfTheHistoryWaitsForAPeriodThatOutlastsRestarts() {
-    Duration period = Duration.ofSeconds(3);
-    EmbeddedSetup limited = at("a").keepingHistory(period);
-    try (Metastore store = limited.open()) {
-      // A new store records times once it has its cluster version.
-      Await.until(
-          "a recorded time",
-          () -> !store.origins(Keys.all(), List.of(store.put("/k", "").revision())).isEmpty());
+  void storeThatWasClosedAtOnceRecordsTimes() {
+    at("a").open().close();
+    try (Metastore store = at("a").open()) {
+      assertEquals(1, store.origins(Keys.all(), List.of(store.put("/k", "").revision())).size());
     }
+  }
+
+  private static EmbeddedSetup byDefault(EmbeddedSetup setup, Duration period) throws Exception {
+    Method shorter = EmbeddedSetup.class.getDeclaredMethod("keepingByDefault", Duration.class);
+    shorter.setAccessible(true);
+    return (EmbeddedSetup) shorter.invoke(setup, period);
+  }
+
+  @Test
+  void chosenLimitOfTheHistoryDoesNotWait() {
+    Duration period = Duration.ofSeconds(3);
+    assertTrue(at("a").hasDefaultHistory());
+    // Each attempt has a new limit, for less than a period.
+    Await.until(
+        "a compaction",
+        () ->
+            !keepsFirstWrite(at("a").keepingAllHistory(), period)
+                || !keepsFirstWrite(at("a").keepingHistory(period), period.dividedBy(3)));
+  }
+
+  @Test
+  void defaultLimitOfANewMemberWaitsInAClusterThatHadNone() throws Exception {
+    Duration period = Duration.ofSeconds(5);
+    URI a = URI.create("http://127.0.0.1:" + FreePorts.next());
+    URI b = URI.create("http://127.0.0.1:" + FreePorts.next());
+    try (Metastore first = at("a").asMember("a", a, "shop").keepingAllHistory().open()) {
+      for (int step = 0; step < 36; step++) {
+        first.put("/k", "");
+        long end = System.nanoTime() + period.toNanos() / 10;
+        Await.until("a tenth of a period", () -> System.nanoTime() - end > 0);
+      }
+      long began = System.nanoTime();
+      try (Metastore second =
+          byDefault(at("b").asMember("b", b, "shop").joining(a), period).open()) {
+        Await.answer(
+            "a compaction",
+            () -> {
+              first.admin().moveLeader(second.status().member().id());
+              return Optional.of(first).filter(store -> !hasFirstWrite(store)).orElseThrow();
+            });
+        assertTrue(System.nanoTime() - began > period.toNanos());
+      }
+    }
+  }
+
+  @Test
+  void newLimitOfTheHistoryWaitsForAPeriodThatOutlastsRestarts() throws Exception {
+    Duration period = Duration.ofSeconds(3);
+    EmbeddedSetup limited = byDefault(at("a"), period);
+    limited.open().close();
     assertTrue(keepsFirstWrite(at("a").keepingAllHistory(), period.plusSeconds(1)));
     long began = System.nanoTime();
     Await.until("a compaction", () -> !keepsFirstWrite(limited, period.dividedBy(3)));
@@ -156,6 +230,12 @@ final class BuilderIT {
       Await.until(
           "the end of the run",
           () -> store.put("/k", "").revision() > 0 && System.nanoTime() - end > 0);
+      return hasFirstWrite(store);
+    }
+  }
+
+  private static boolean hasFirstWrite(Metastore store) {
+    try {
       return store.range(Range.of("/k").at(2)).count() == 1;
     } catch (RefusedException e) {
       assertEquals(ErrorCode.COMPACTED, e.code());

@@ -5,8 +5,10 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.backup.location.Location;
 import io.metastore.core.member.MemberTable;
+import io.metastore.core.message.Descent;
 import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.StoredDescent;
 import io.metastore.raft.archive.ScheduledSnapshots;
 import io.metastore.raft.archive.SnapshotFiles;
 import io.metastore.raft.archive.SnapshotLayout;
@@ -52,6 +54,7 @@ record Backups(List<BackupPlan> plans) {
         throw new StartException("the target of backups cannot be used: " + e.getMessage(), e);
       }
     }
+    plans.forEach(plan -> BackupDoubts.warn(plan, options.member()));
     return new Backups(List.copyOf(plans));
   }
 
@@ -70,6 +73,7 @@ record Backups(List<BackupPlan> plans) {
                   new SnapshotFiles.Source(
                       options.member().name(),
                       clusterId,
+                      () -> descent(node),
                       () -> node.views.state().revision(),
                       name -> hasDeparted(node, name),
                       node.upkeep.clientSnapshots()::writeNow),
@@ -82,10 +86,22 @@ record Backups(List<BackupPlan> plans) {
 
   /** A store that differs from those of other members must not become a snapshot. */
   private static CompletableFuture<?> current(RaftNode node, Duration timeout) {
+    try (PublishedView view = node.views.acquire()) {
+      if (MemberTable.list(view.view()).isEmpty()) {
+        // The cluster is not founded yet, so a snapshot would belong to no history.
+        return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NO_LEADER));
+      }
+    }
     return node.views.isDistrusted()
         ? CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.CORRUPT))
         : node.cluster()
             .memberList(MemberListRequest.newBuilder().setLinearizable(true).build(), timeout);
+  }
+
+  private static Descent descent(RaftNode node) {
+    try (PublishedView view = node.views.acquire()) {
+      return StoredDescent.of(view.view());
+    }
   }
 
   private static boolean hasDeparted(RaftNode node, String name) {

@@ -40,6 +40,8 @@ import io.metastore.raft.maintenance.DamageMark;
 import io.metastore.raft.maintenance.VersionGuard;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
+import io.metastore.raft.ratis.RatisLogReader;
+import io.metastore.raft.snapshot.StoreRepair;
 import io.metastore.raft.snapshot.StoreReplacement;
 import io.metastore.raft.testing.TestHooks;
 import io.metastore.raft.transport.PeerTls;
@@ -69,7 +71,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   private final NodeOptions options;
   private final DataDirectory directory;
   private final MemoryBudget memory;
-  private final MemberDisks disks;
+  final MemberDisks disks;
   private final ClientServices clients;
   private final StateMachine stateMachine;
   private final OwnReport report;
@@ -133,6 +135,9 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
         automatic == null
             ? null
             : new Autopilot(automatic, replication.piloted(), start.stranger());
+    if (autopilot != null) {
+      report.addVotersMissing(autopilot::votersMissing);
+    }
     ignoredList = new IgnoredList(start, views);
     programGate = new ProgramGate(this);
     var unused = timerFailure.thenAccept(lifecycle::fail);
@@ -156,10 +161,13 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
         () -> {
           replication.start(scope);
           clients.start(scope);
-          LogRetention retention = replication.retention(upkeep.flusher(), engine);
+          var entries = new RatisLogReader(replication.ratis());
+          var repair = new StoreRepair(replacement, views, applyLoop, entries, memory);
+          LogRetention retention =
+              replication.retention(upkeep.flusher(), engine, repair::neededAfter);
           upkeep.start(
               scope, applyLoop, retention, clients.store(), replication.log(), isInstance());
-          guards.start(scope, engine, upkeep.flusher(), replacement, lifecycle::fail);
+          guards.start(scope, engine, upkeep.flusher(), replacement, repair, lifecycle::fail);
           replication.membership().startProbing(scope, probe);
           backups.start(this, options, directory.identity().clusterId());
           if (autopilot != null) {

@@ -66,6 +66,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,8 +177,8 @@ final class Replication {
   }
 
   private Proposer newProposer() {
-    // Identifies this run of the member; never 0.
-    long origin = new SecureRandom().nextLong() | 1L;
+    // Identifies this run of the member; never 0. Even, so that it can be the id of a history.
+    long origin = new SecureRandom().nextLong(1, Long.MAX_VALUE) << 1;
     return new Proposer(
         log, stage, origin, DRAIN_MAX, options.tuning().leaderMissedWithin(), options.metrics());
   }
@@ -272,8 +273,8 @@ final class Replication {
   }
 
   /** Returns the rule for the part of the log that the store no longer needs. */
-  LogRetention retention(Flusher flusher, StorageEngine engine) {
-    return new LogDemand(log, flusher, engine, archiver, disks).retention();
+  LogRetention retention(Flusher flusher, StorageEngine engine, LongSupplier neededByRepair) {
+    return new LogDemand(log, flusher, engine, archiver, disks, neededByRepair).retention();
   }
 
   /** Records that the member needs a snapshot, so that its store is not current. */

@@ -31,7 +31,6 @@ import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.ratis.peer.RatisIds;
-import io.metastore.raft.snapshot.StoreReplacement;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -72,6 +71,32 @@ final class StoreGuardIT {
       rebuild(cluster, "r");
       assertEquals(0, cluster.figures("n1").differences());
       assertEquals(List.of(), cluster.node("n1").store().alarms());
+    }
+  }
+
+  @Test
+  void membersThatAllDifferKeepTheirStores() throws Exception {
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 3)) {
+      List<String> names = List.of("n1", "n2", "n3");
+      Node writer = cluster.node(cluster.leader());
+      fillWindow(writer);
+      put(writer, "damaged", "value");
+      for (String name : names) {
+        assertTrue(cluster.node(name).awaitReady(TIMEOUT));
+        damage((RaftNode) cluster.node(name), 1 + names.indexOf(name));
+      }
+      var all =
+          DeleteRangeRequest.newBuilder()
+              .setKey(ByteString.copyFrom(DAMAGED))
+              .setRangeEnd(ByteString.copyFromUtf8("e"));
+      get(writer.store().deleteRange(all.build(), TIMEOUT));
+      fillWindow(writer);
+
+      for (String name : names) {
+        TestCluster.until("the report", () -> cluster.figures(name).differences() > 0);
+        put(cluster.node(name), "through-it", name);
+        assertFalse(Files.exists(cluster.data(name).resolve("store-2")));
+      }
     }
   }
 
@@ -295,7 +320,7 @@ final class StoreGuardIT {
 
   private static void awaitRebuilt(TestCluster cluster, String name) throws Exception {
     Node wrong = cluster.node(name);
-    Path kept = cluster.data(name).resolve(StoreReplacement.WRONG_STORE);
+    Path kept = cluster.data(name).resolve(StoreFolders.REPLACED);
     TestCluster.until("the wrong store is replaced", () -> Files.exists(kept));
     FileTrees.delete(kept);
     TestCluster.until("clients are served again", () -> wrong.store().alarms().isEmpty());
@@ -307,10 +332,14 @@ final class StoreGuardIT {
 
   /** Changes the value of a key behind the back of the state machine. */
   private static void damage(RaftNode node) throws Exception {
+    damage(node, 1);
+  }
+
+  private static void damage(RaftNode node, int bits) throws Exception {
     WriteBatch batch = new WriteBatch();
     try (PublishedView view = node.views.acquire()) {
       byte[] record = view.view().get(Keyspace.CURRENT, DAMAGED).orElseThrow().clone();
-      record[record.length - 1] ^= 1;
+      record[record.length - 1] ^= (byte) bits;
       batch.put(Keyspace.CURRENT, DAMAGED, record);
     }
     assertTrue(get(node.applyLoop.applyMaintenance(batch, () -> true)));

@@ -1,12 +1,17 @@
 package io.metastore.tools;
 
 import io.metastore.backup.BackupException;
+import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveSeries;
+import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.archive.SeriesCheck;
+import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.location.Location;
+import io.metastore.backup.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -31,7 +36,7 @@ public final class SnapshotVerifyCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "<directory>",
       description =
-          "Archive, or one series in it. May be s3://bucket/prefix, or a scheduled snapshot there.")
+          "Snapshot file, archive, or one series in it. May be s3://bucket/prefix, or a scheduled snapshot there.")
   private String address = "";
 
   /** Creates the command, which prints to a stream. */
@@ -41,6 +46,10 @@ public final class SnapshotVerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    if (!address.contains("://") && Files.isRegularFile(Path.of(address))) {
+      out.println(address + " is intact: revision " + SnapshotFile.verify(Path.of(address)));
+      return 0;
+    }
     Location archive =
         ArchivePoint.remote(spec, address).orElseGet(() -> Location.of(Path.of(address)));
     if (!archive.path().isEmpty()) {
@@ -57,13 +66,22 @@ public final class SnapshotVerifyCommand implements Callable<Integer> {
     for (ArchiveSeries series : all) {
       SeriesCheck check = SeriesCheck.of(series);
       out.println(series.folder());
-      check.intervals().forEach(interval -> out.println("  " + ArchivePoint.text(interval)));
+      check.intervals().forEach(interval -> out.println("  " + interval.text()));
       if (check.intervals().isEmpty()) {
         out.println("  nothing: there is no complete snapshot");
       }
       check.faults().forEach(fault -> spec.commandLine().getErr().println("metastore: " + fault));
-      intact &= check.faults().isEmpty();
+      // The retention removes the snapshots of a series first. The choice fails if they are needed.
+      intact &=
+          (check.faults().isEmpty() && !check.intervals().isEmpty())
+              || series.snapshots().isEmpty();
     }
+    SeriesSummary chosen =
+        ArchiveChoice.in(archive)
+            .choose(RestorePoint.NEWEST)
+            .orElseThrow(
+                () -> new BackupException(archive + " has no snapshot, so it cannot be restored"));
+    out.println("Series that a restore chooses: " + chosen.text());
     return intact ? 0 : ExitCodes.DATA;
   }
 }

@@ -54,8 +54,8 @@ final class NodeKeys implements AutoCloseable {
   private final Thread writer;
   // The changes that the writer has taken. They outlast its failure.
   private final List<Change> taken = new ArrayList<>(BATCH_MAX);
-  // Guarded by writing.
-  private long lease;
+  // Written under writing; 0 until the first lease.
+  private volatile long lease;
   // Written before the writer empties the queue. A caller reads it after it has added a change.
   private volatile boolean closed;
 
@@ -69,7 +69,12 @@ final class NodeKeys implements AutoCloseable {
             .unstarted(TaskErrors.restarting(this::run));
   }
 
-  /** Starts to write changes. The keys must have a lease. */
+  /** Returns true until the first lease. Changes succeed meanwhile, and are written with it. */
+  boolean isDeferring() {
+    return lease == 0;
+  }
+
+  /** Starts to write changes. */
   void start() {
     writer.start();
   }
@@ -171,7 +176,9 @@ final class NodeKeys implements AutoCloseable {
   private void write(List<String> keys, Map<String, MetastoreException> refused) {
     writing.lock();
     try {
-      store.txn(Txn.when().then(keys.stream().map(this::operation).toArray(Operation[]::new)));
+      if (!isDeferring()) {
+        store.txn(Txn.when().then(keys.stream().map(this::operation).toArray(Operation[]::new)));
+      }
     } catch (MetastoreException e) {
       if (!TOO_LARGE.contains(e.code())) {
         throw e;

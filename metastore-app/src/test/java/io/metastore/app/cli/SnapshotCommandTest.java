@@ -20,6 +20,7 @@ import io.metastore.backup.snapshot.SnapshotFormat;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
+import io.metastore.core.message.Descent;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.LogPosition;
 import io.metastore.core.message.RangeRequest;
@@ -43,6 +44,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -126,6 +128,24 @@ final class SnapshotCommandTest {
     Await.until("a line", () -> log.toFile().length() > 0);
     assertTrue(
         Files.readString(log).contains("\"SnapshotRestore\",\"key\":\"\",\"outcome\":\"ok\""));
+  }
+
+  @Test
+  @Tag("long")
+  void aSalvageGivesASnapshotThatRestores() throws Exception {
+    Path data = temp.resolve("data");
+    Path saved = temp.resolve("readable.snapshot");
+    assertEquals(
+        0, run("snapshot", "restore", snapshot(SnapshotFormat.METASTORE), "--data-dir", data));
+    assertEquals(USAGE, run("snapshot", "save", saved, "--salvage"));
+
+    assertEquals(0, run("snapshot", "save", saved, "--salvage", "--data-dir", data), err::toString);
+    assertEquals(
+        "metastore: missing: only the history", err.toString(StandardCharsets.UTF_8).strip());
+    try (SnapshotFile file = SnapshotFile.open(saved, true)) {
+      assertEquals(2, file.contents().header().getKeys());
+    }
+    assertEquals(0, run("snapshot", "restore", saved, "--data-dir", temp.resolve("restored")));
   }
 
   private int run(Object... args) {
@@ -283,7 +303,9 @@ final class SnapshotCommandTest {
             .setRevision(revision)
             .setTimeMillis(beganMillis)
             .build();
-    try (SeriesWriter writer = SeriesWriter.begin(Location.of(archive), 1, 1, start, archive)) {
+    try (SeriesWriter writer =
+        SeriesWriter.begin(
+            Location.of(archive), 1, Descent.getDefaultInstance(), 1, start, archive)) {
       return archive.resolve(writer.series().name());
     }
   }
@@ -304,6 +326,17 @@ final class SnapshotCommandTest {
     String data = "--data-dir=" + temp.resolve("data");
     assertRefused(DATA, ahead + " reaches revision 50", "snapshot", "restore", archive, data);
     assertEquals(0, run("snapshot", "restore", behind, data, "--storage=memory"), this::err);
+    assertTrue(err().contains("Chosen series: " + behind), this::err);
+    assertEquals(DATA, run("snapshot", "verify", archive), this::err);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 50})
+  void anArchiveWithoutASnapshotFailsItsCheck(long revision) throws Exception {
+    Path archive = Files.createDirectory(temp.resolve("archive"));
+    series(archive, 1000, revision);
+    assertEquals(DATA, run("snapshot", "verify", archive), this::err);
+    assertTrue(err().contains("no snapshot"), this::err);
   }
 
   /** Member that sends a snapshot with a revision, and may have no leader. */
@@ -363,5 +396,14 @@ final class SnapshotCommandTest {
     } finally {
       member.shutdownNow();
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aSnapshotFileIsVerified(SnapshotFormat format) throws IOException {
+    Path file = snapshot(format);
+    assertEquals(0, run("snapshot", "verify", file), this::err);
+    Files.writeString(file, "damage", StandardOpenOption.APPEND);
+    assertRefused(DATA, file.toString(), "snapshot", "verify", file);
   }
 }

@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,6 +82,7 @@ final class EmbeddedNode implements AutoCloseable {
   private final Start start;
   private final TaskScope scope;
   private final CompletableFuture<Void> failure = new CompletableFuture<>();
+  private final AtomicReference<CompletableFuture<Node>> pause;
   private final Set<NodeFeed> feeds = ConcurrentHashMap.newKeySet();
 
   // These two are written by the one task of the scope.
@@ -97,6 +99,7 @@ final class EmbeddedNode implements AutoCloseable {
     this.options = options;
     this.start = start;
     this.run = first;
+    this.pause = new AtomicReference<>(CompletableFuture.completedFuture(first.node()));
     this.scope = TaskScope.open(options.member().name() + "/embedded", this::abandon);
   }
 
@@ -131,6 +134,29 @@ final class EmbeddedNode implements AutoCloseable {
     return present.node().equals(stopped)
         ? present.successor()
         : CompletableFuture.completedFuture(present.node());
+  }
+
+  /** Returns the present node after a pause. All callers during a pause share its task. */
+  @SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
+  CompletableFuture<Node> afterPause() {
+    CompletableFuture<Node> own = new CompletableFuture<>();
+    CompletableFuture<Node> shared = pause.updateAndGet(last -> last.isDone() ? own : last);
+    if (own.equals(shared)) {
+      try {
+        scope.fork(
+            "pause",
+            () -> {
+              try {
+                TaskScope.pause(RETRY_INTERVAL.toNanos());
+              } finally {
+                own.complete(node());
+              }
+            });
+      } catch (IllegalStateException closed) {
+        own.completeExceptionally(closed);
+      }
+    }
+    return shared;
   }
 
   /** Returns a future that fails if a failure ends the store. */

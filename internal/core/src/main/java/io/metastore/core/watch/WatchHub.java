@@ -53,6 +53,9 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
   private final ReentrantLock starting = new ReentrantLock();
   private volatile long latest;
   private volatile boolean closed;
+
+  // Written by the guard of the store.
+  private volatile ErrorCode reasonAtDamage = ErrorCode.CORRUPT;
   // True if a stream may wait for room before it takes its next request.
   private volatile boolean requestsWait;
 
@@ -227,6 +230,15 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
     streams.forEach(stream -> stream.end(ErrorCode.CORRUPT));
   }
 
+  /** Sets whether a stream that meets a damaged file ends in a way that lets its client resume. */
+  public void expectRepair(boolean soon) {
+    reasonAtDamage = soon ? ErrorCode.UNHEALTHY : ErrorCode.CORRUPT;
+  }
+
+  ErrorCode reasonAtDamage() {
+    return reasonAtDamage;
+  }
+
   // Methods for the other classes of this package.
 
   long position() {
@@ -322,10 +334,15 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
     watches.addAndGet(-count);
   }
 
-  void streamClosed(BufferedStream stream, List<Watcher> gone) {
+  /**
+   * Forgets a stream.
+   *
+   * @param inHub false if the hub's thread has never heard of the stream
+   */
+  void streamClosed(BufferedStream stream, List<Watcher> gone, boolean inHub) {
     streams.remove(stream);
-    if (!gone.isEmpty()) {
-      post(new HubMessage.StreamClosed(gone));
+    if (inHub) {
+      post(new HubMessage.StreamClosed(stream, gone));
     }
   }
 

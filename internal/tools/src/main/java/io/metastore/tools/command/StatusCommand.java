@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 final class StatusCommand extends ClientCommand {
   @Override
   public Integer call() throws IOException {
-    return connected(store -> print(ClusterHealth.of(store, endpoints())));
+    return connected(store -> print(health(store)));
   }
 
   private int print(ClusterHealth health) {
@@ -41,7 +41,7 @@ final class StatusCommand extends ClientCommand {
       return failure;
     }
     String reason = String.valueOf(failure.getMessage());
-    int exitCode = print(new ClusterHealth(Map.of(), reason));
+    int exitCode = print(new ClusterHealth(Map.of(), null, reason));
     out().flush();
     return new CommandFailure(exitCode, reason);
   }

@@ -156,8 +156,10 @@ final class BadPropertiesTest {
   @Test
   void instanceNamesItsPlaceAndOnlyJoins() {
     String zone = "METASTORE_AUTOCLUSTER_ZONE";
-    AutoCluster cluster = automatic("AUTO;A.join-only=true;A.node=n", zone, "z").orElseThrow();
+    AutoCluster cluster =
+        automatic("AUTO;A.join-only=true;A.min-voters=3;A.node=n", zone, "z").orElseThrow();
     assertTrue(cluster.joinOnly());
+    assertEquals(3, cluster.minVoters());
     assertEquals(Optional.of("z"), cluster.zone());
     assertEquals(Optional.of("n"), cluster.node());
     assertEquals(Optional.empty(), automatic("AUTO", zone, "").orElseThrow().zone());
@@ -187,7 +189,7 @@ final class BadPropertiesTest {
         .getPropertySources()
         .addFirst(
             source(
-                "AUTO;E.archive.target=s3://b/p;E.archive.daily-at=03:00, 15:30;"
+                "AUTO;E.archive.target=s3://b/p;E.archive.daily-at=3:00, 15:30;"
                     + "E.archive.log-interval=5s;E.archive.retention=1h;"
                     + "E.archive.restore-lost-cluster=true;E.snapshots.target=my backups;"
                     + "E.snapshots.every=1m;E.snapshots.keep=2;E.finalize-upgrades-after=9s"));

@@ -1,4 +1,4 @@
-package io.metastore.app.rest;
+package io.metastore.tools.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -49,6 +49,13 @@ final class ClusterFindingsTest {
         cluster.getMembersList().stream().map(findings::role).toList());
     assertEquals(10, findings.lag(cluster.getMembers(0)));
     assertEquals(List.of(), summaries(cluster));
+  }
+
+  @Test
+  void aClusterThatHasShrunkSaysSo() {
+    Entry.Builder last = member(1, 1, 4, 90);
+    last.getReportBuilder().setVotersMissing(2);
+    assertEquals(List.of("The cluster lacks 2 of its voters"), summaries(cluster(last)));
   }
 
   @Test

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -162,7 +163,7 @@ final class BuilderIT {
     }
   }
 
-  @Test
+  @RepeatedTest(5)
   void storeThatWasClosedAtOnceRecordsTimes() {
     at("a").open().close();
     try (Metastore store = at("a").open()) {

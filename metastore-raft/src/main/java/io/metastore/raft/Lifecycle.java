@@ -54,7 +54,10 @@ final class Lifecycle {
   private final AtomicBoolean outcomeDecided = new AtomicBoolean();
   private final CompletableFuture<Void> outcome = new CompletableFuture<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+  @SuppressWarnings("UnnecessaryLambda") // A full heap has no room for a new one.
   private final Consumer<Throwable> stopAgain = cause -> stop(cause, true);
+
   // Changes once, before any call fails for that reason.
   private volatile boolean restarts;
 

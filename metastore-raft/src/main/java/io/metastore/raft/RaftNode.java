@@ -118,9 +118,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
     timer = ScopeTimer.start(timerScope);
 
     replication = new Replication(start, memory, disks, views, timer, damage);
-    upkeep =
-        new StoreUpkeep(
-            options, directory, memory, engine, views, readers.replies, replication.clock());
+    upkeep = new StoreUpkeep(start, memory, engine, views, readers.replies, replication.clock());
     clients =
         new ClientServices(
             options, memory, views, readers, replication, upkeep.maintenance(), timer);
@@ -140,7 +138,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
     if (autopilot != null) {
       report.addVotersMissing(autopilot::votersMissing);
     }
-    ignoredList = new IgnoredList(options, directory.identity(), views);
+    ignoredList = new IgnoredList(start, views);
     programGate = new ProgramGate(this);
     var unused = timerFailure.thenAccept(lifecycle::fail);
   }

@@ -180,7 +180,7 @@ final class RaftNodeCrashTest {
   }
 
   @EveryEngine
-  void aLogThatEndsBeforeTheStoreIsRefused(String engine) throws Exception {
+  void aLogThatEndsBeforeTheStoreNeedsAMarkThatKnowsNoLaterEntry(String engine) throws Exception {
     try (Node node = startReady(options(directory(), engine))) {
       for (int i = 0; i < WRITES; i++) {
         put(node, "k" + i, "value " + i);
@@ -190,9 +190,12 @@ final class RaftNodeCrashTest {
     byte[] bytes = Files.readAllBytes(segment);
     Files.write(segment, Arrays.copyOf(bytes, DataCopies.endOfRecords(bytes) - 3));
     NodeOptions options = options(directory(), engine);
+    Path mark = directory().resolve("log-mark");
+    byte[] marked = Files.readAllBytes(mark);
+    Files.delete(mark);
     StartException refused = assertThrows(StartException.class, () -> Node.start(options));
     assertTrue(refused.toString().contains("on are lost"), refused.toString());
-    Files.write(segment, bytes);
+    Files.write(mark, marked);
     assertHolds(directory(), engine, WRITES);
   }
 }

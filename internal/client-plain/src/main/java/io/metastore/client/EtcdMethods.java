@@ -14,7 +14,6 @@ import io.metastore.core.message.AuthUserListRequest;
 import io.metastore.core.message.AuthUserListResponse;
 import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.core.message.AuthenticateResponse;
-import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.CompactionResponse;
 import io.metastore.core.message.DeleteRangeRequest;
@@ -194,13 +193,6 @@ public final class EtcdMethods {
           UpgradeRequest.getDefaultInstance(),
           UpgradeStatus.getDefaultInstance());
 
-  /** Method {@code Overview/Cluster}. */
-  public static final MethodDescriptor<OverviewRequest, ClusterReport> CLUSTER =
-      own(
-          "Overview/Cluster",
-          OverviewRequest.getDefaultInstance(),
-          ClusterReport.getDefaultInstance());
-
   /** Method {@code Overview/Traffic}. */
   public static final MethodDescriptor<OverviewRequest, TrafficReport> TRAFFIC =
       own(
@@ -247,7 +239,7 @@ public final class EtcdMethods {
   }
 
   /** Returns an idempotent method of a service that only MetaStore has. */
-  private static <Q extends Message, R extends Message> MethodDescriptor<Q, R> own(
+  static <Q extends Message, R extends Message> MethodDescriptor<Q, R> own(
       String name, Q request, R response) {
     return idempotent(name, request, response).toBuilder()
         .setFullMethodName("metastorepb." + name)

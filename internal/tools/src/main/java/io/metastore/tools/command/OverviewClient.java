@@ -7,6 +7,7 @@ import io.metastore.api.ConnectOptions;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.client.EtcdMethods;
 import io.metastore.client.RemoteMember;
+import io.metastore.client.ToolMethods;
 import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.OverviewRequest;
 import io.metastore.core.message.TrafficReport;
@@ -55,7 +56,7 @@ final class OverviewClient implements AutoCloseable {
     List<URI> endpoints =
         options.endpoints().stream().sorted(Comparator.comparing(silent::contains)).toList();
     Optional<ClusterReport> report =
-        read(EtcdMethods.CLUSTER, endpoints, options.requestTimeout().plus(SILENCE), failures);
+        read(ToolMethods.CLUSTER, endpoints, options.requestTimeout().plus(SILENCE), failures);
     return report.isEmpty() && failures.values().stream().anyMatch(OverviewClient::isUnknownCall)
         ? Optional.of(ClusterReport.getDefaultInstance())
         : report;
@@ -83,7 +84,7 @@ final class OverviewClient implements AutoCloseable {
         close();
         failures.put(endpoint, e.getStatus());
         if (isDenied(e.getStatus())
-            || (isUnknownCall(e.getStatus()) && method.equals(EtcdMethods.CLUSTER))) {
+            || (isUnknownCall(e.getStatus()) && method.equals(ToolMethods.CLUSTER))) {
           break;
         }
       }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.file.FileTrees;
 import io.metastore.raft.backup.StoppedMember;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.StartException;
@@ -87,18 +88,18 @@ final class DamagedLogIT {
     }
   }
 
-  /** Returns the directory of a killed member, whose store has the first half of the keys. */
+  /** Returns a directory as after a kill, whose store has the first half of the keys. */
   private Path killed() throws Exception {
     Path data = temp.resolve("data");
     try (Node node = start(data)) {
       Nodes.awaitPublished(node);
       fill(node, 0, KEYS / 2);
-      ((RaftNode) node).upkeep.flusher().flush();
+      ((RaftNode) node).engine.checkpoint(temp.resolve("half"));
       fill(node, KEYS / 2, KEYS);
-      DataCopies.awaitMark(node, data);
-      DataCopies.copy(data, temp.resolve("killed"));
     }
-    return temp.resolve("killed");
+    FileTrees.delete(data.resolve("store"));
+    Nodes.provider("rocksdb").restore(temp.resolve("half"), data.resolve("store"));
+    return data;
   }
 
   @Test

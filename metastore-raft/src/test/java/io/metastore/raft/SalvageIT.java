@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.TxnRequest;
@@ -55,17 +56,20 @@ final class SalvageIT {
         }
         get(node.store().txn(puts.build(), TIMEOUT));
       }
-      ((RaftNode) node).upkeep.flusher().flush();
+    }
+    // A closed store, because a running one may be merging its files.
+    DataCopies.copy(data.resolve("store"), shared.resolve("store"));
+    try (Node node = Nodes.startReady(Nodes.withoutPeers(Nodes.options(data, "rocksdb")))) {
       put(node, "key-1", "without its lease");
       put(node, "logged", "value");
-      DataCopies.awaitMark(node, data);
-      DataCopies.copy(data, shared.resolve("killed"));
     }
+    FileTrees.delete(data.resolve("store"));
+    Files.move(shared.resolve("store"), data.resolve("store"));
   }
 
   @BeforeEach
   void copy() throws Exception {
-    DataCopies.copy(shared.resolve("killed"), data());
+    DataCopies.copy(shared.resolve("data"), data());
   }
 
   private Path data() {

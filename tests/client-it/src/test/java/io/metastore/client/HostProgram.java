@@ -35,6 +35,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Program with a cluster of two members and a client, or with one instance, for {@link
@@ -48,7 +49,7 @@ final class HostProgram {
   static final Error ERROR = new StackOverflowError("of this test");
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
-  private static final AtomicReference<Object[]> BALLAST = new AtomicReference<>();
+  private static final AtomicReference<@Nullable Object> BALLAST = new AtomicReference<>();
 
   private final Metastore store;
   private final AtomicLong heard = new AtomicLong();

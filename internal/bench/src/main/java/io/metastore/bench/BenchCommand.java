@@ -24,6 +24,7 @@ import picocli.CommandLine.Command;
       TxnCommand.class,
       MixCommand.class,
       CompareAndPutCommand.class,
+      KubernetesCommand.class,
       WatchCommand.class,
       WatchLatencyCommand.class,
       WatchHistoryCommand.class,

@@ -124,7 +124,8 @@ final class BenchRun {
     warmUp(load.limits(), warmup -> load.loop(workload, warmup, connections()));
   }
 
-  private void warmUp(Limits limits, Function<Limits, Loop> loop) throws InterruptedException {
+  /** Runs a loop for the warm-up time, without a result. */
+  void warmUp(Limits limits, Function<Limits, Loop> loop) throws InterruptedException {
     if (!options.warmup().isZero()) {
       var unused =
           loop.apply(limits.ending(Long.MAX_VALUE, options.warmup())).run(progress("warm-up"));

@@ -1,7 +1,10 @@
 package io.metastore.store.rocksdb;
 
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import org.rocksdb.RateLimiter;
 
 /**
@@ -10,10 +13,20 @@ import org.rocksdb.RateLimiter;
  * that is too low delays commits, which wait for the flush of earlier ones. RocksDB's automatic
  * limit is too low for minutes when the load rises.
  *
- * <p>Used by the committing thread only.
+ * <p>Under a light load the rate is low enough for a small cloud volume. It is higher while much
+ * waits to be merged, and for a flush that no commit competes with.
+ *
+ * <p>Thread-safe; {@link #addCommit} belongs to the committing thread.
  */
 final class FileWriteRate {
-  static final long BYTES_PER_SECOND_MIN = 32L << 20;
+  /** Lowest rate: a third of what a small cloud volume can write. */
+  static final long BYTES_PER_SECOND_MIN = 8L << 20;
+
+  /** Lowest rate for work that should not wait. */
+  static final long BYTES_PER_SECOND_PROMPT = 32L << 20;
+
+  /** Time in which the pending merges should be done, if the prompt rate allows it. */
+  private static final int BACKLOG_SECONDS = 120;
 
   /** File bytes for each committed byte, which is flushed and then merged from level to level. */
   private static final int WRITTEN_PER_COMMITTED = 8;
@@ -29,19 +42,25 @@ final class FileWriteRate {
 
   private final RateLimiter limiter;
   private final BooleanSupplier stalled;
-  private long bytesPerSecond = BYTES_PER_SECOND_MIN;
+  private final LongSupplier backlogBytes;
+
+  // Guards the changes of the limiter's rate.
+  private final ReentrantLock lock = new ReentrantLock();
+
   private long periodBegan = System.nanoTime();
   private long addCommit;
 
   /**
    * Takes control of a limiter.
    *
-   * @param limiter initially set to {@link #BYTES_PER_SECOND_MIN}; its owner closes it
+   * @param limiter its owner closes it
    * @param stalled tells whether RocksDB delays or stops commits
+   * @param backlogBytes tells how much waits to be merged
    */
-  FileWriteRate(RateLimiter limiter, BooleanSupplier stalled) {
+  FileWriteRate(RateLimiter limiter, BooleanSupplier stalled, LongSupplier backlogBytes) {
     this.limiter = limiter;
     this.stalled = stalled;
+    this.backlogBytes = backlogBytes;
   }
 
   /** Counts a commit of this size, and adjusts the limiter every 100 ms. */
@@ -50,16 +69,27 @@ final class FileWriteRate {
     long now = System.nanoTime();
     long nanos = now - periodBegan;
     if (nanos >= PERIOD_NANOS) {
-      long next = next(bytesPerSecond, addCommit, nanos);
-      if (stalled.getAsBoolean()) {
-        next = Math.max(next, BYTES_PER_SECOND_STALLED);
-      }
-      if (next != bytesPerSecond) {
-        bytesPerSecond = next;
-        limiter.setBytesPerSecond(next);
-      }
+      long lowest =
+          stalled.getAsBoolean()
+              ? BYTES_PER_SECOND_STALLED
+              : Math.min(BYTES_PER_SECOND_PROMPT, backlogBytes.getAsLong() / BACKLOG_SECONDS);
+      change(rate -> Math.max(lowest, next(rate, addCommit, nanos)));
       periodBegan = now;
       addCommit = 0;
+    }
+  }
+
+  /** Called before a flush that somebody waits for. Further commits lower the rate again. */
+  void hurry() {
+    change(rate -> Math.max(rate, BYTES_PER_SECOND_PROMPT));
+  }
+
+  private void change(LongUnaryOperator rule) {
+    lock.lock();
+    try {
+      limiter.setBytesPerSecond(rule.applyAsLong(limiter.getBytesPerSecond()));
+    } finally {
+      lock.unlock();
     }
   }
 

@@ -47,6 +47,10 @@ final class FullMerges {
     return merged.copy();
   }
 
+  boolean isRunning() {
+    return running.isLocked();
+  }
+
   /** Ends the running merge early. Called once, after the gate was closed. */
   void cancel() {
     database.options().fullMerge().setCanceled(true);

@@ -63,7 +63,7 @@ final class NativeOptions implements AutoCloseable {
     // Counters only: histograms would read the clock at every operation.
     statistics = own(new Statistics(EnumSet.allOf(HistogramType.class)));
     statistics.setStatsLevel(StatsLevel.EXCEPT_DETAILED_TIMERS);
-    fileRate = own(new RateLimiter(FileWriteRate.BYTES_PER_SECOND_MIN, FILE_STEP_MICROS));
+    fileRate = own(new RateLimiter(FileWriteRate.BYTES_PER_SECOND_PROMPT, FILE_STEP_MICROS));
     database = own(databaseOptions(create));
     ofAllFamilies = own(new Options(own(new DBOptions()), own(withoutSetters())));
     ofAllFamilies.setTablePropertiesCollectorFactory(List.of(own(deletionCollector())));

@@ -30,7 +30,6 @@ final class RocksDbEngine implements StorageEngine {
   private final Gate gate = new Gate(empty::countDown);
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  // Used by the committing thread only.
   private final FileWriteRate fileRate;
 
   // Open views, which close frees.
@@ -45,7 +44,8 @@ final class RocksDbEngine implements StorageEngine {
   private RocksDbEngine(Path directory, Database database) {
     this.directory = directory;
     this.database = database;
-    this.fileRate = new FileWriteRate(database.options().fileRate(), this::isStalled);
+    this.fileRate =
+        new FileWriteRate(database.options().fileRate(), this::isStalled, this::backlogBytes);
     this.merges = new FullMerges(directory, database, gate, this::flush);
   }
 
@@ -104,6 +104,14 @@ final class RocksDbEngine implements StorageEngine {
     }
   }
 
+  private long backlogBytes() {
+    try {
+      return merges.isRunning() ? Long.MAX_VALUE : RocksDbFigures.pendingMergeBytes(database);
+    } catch (RocksDBException e) {
+      throw RocksDbErrors.using(directory, "commit", e);
+    }
+  }
+
   private boolean isStalled() {
     try {
       return RocksDbFigures.isStalled(database);
@@ -156,6 +164,7 @@ final class RocksDbEngine implements StorageEngine {
   }
 
   private void flushAll() throws RocksDBException {
+    fileRate.hurry();
     // All families in one call, as separate calls would flush them up to different commits.
     database.rocks().flush(database.options().flush(), database.families());
   }

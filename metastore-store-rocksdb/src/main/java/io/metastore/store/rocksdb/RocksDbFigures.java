@@ -73,6 +73,10 @@ final class RocksDbFigures {
         || database.rocks().getLongProperty("rocksdb.is-write-stopped") > 0;
   }
 
+  static long pendingMergeBytes(Database database) throws RocksDBException {
+    return database.rocks().getAggregatedLongProperty("rocksdb.estimate-pending-compaction-bytes");
+  }
+
   // RocksDB reports the number of files for each level only, and as text.
   private static long dataFiles(Database database) throws RocksDBException {
     long files = 0;

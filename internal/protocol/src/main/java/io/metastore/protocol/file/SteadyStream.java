@@ -15,11 +15,13 @@ import java.util.concurrent.CompletionException;
  * #close} wait for that, and report its failure. Belongs to one thread at a time.
  */
 public final class SteadyStream extends OutputStream {
-  /** A write of the Raft log may have to wait for two pieces. */
-  private static final long PIECE_BYTES = 5L << 20;
 
   private final FileChannel file;
-  private long unforced;
+  // Belongs to the sync in the background while one runs.
+  private final PieceSize size = new PieceSize();
+
+  // Bytes that the present piece still takes.
+  private int room = size.bytes();
   private CompletableFuture<Void> forced = CompletableFuture.completedFuture(null);
 
   /** Creates a stream that appends to a file, which the caller closes if the stream is not. */
@@ -34,23 +36,30 @@ public final class SteadyStream extends OutputStream {
 
   @Override
   public void write(byte[] from, int offset, int length) throws IOException {
-    ByteBuffer bytes = ByteBuffer.wrap(from, offset, length);
-    while (bytes.hasRemaining()) {
-      unforced += file.write(bytes);
+    for (int done = 0; done < length; ) {
+      int written = file.write(ByteBuffer.wrap(from, offset + done, Math.min(room, length - done)));
+      done += written;
+      room -= written;
+      if (room == 0) {
+        endPiece();
+      }
     }
-    if (unforced >= PIECE_BYTES) {
-      flush();
-      // A platform thread, because the call blocks in the kernel.
-      forced =
-          CompletableFuture.runAsync(
-              this::force, Thread.ofPlatform().daemon().name("file-sync")::start);
-      unforced = 0;
-    }
+  }
+
+  private void endPiece() throws IOException {
+    flush();
+    room = size.bytes();
+    // A platform thread, because the call blocks in the kernel.
+    forced =
+        CompletableFuture.runAsync(
+            this::force, Thread.ofPlatform().daemon().name("file-sync")::start);
   }
 
   private void force() {
     try {
+      long began = System.nanoTime();
       file.force(false);
+      size.synced(System.nanoTime() - began);
     } catch (IOException e) {
       throw new CompletionException(e);
     }

@@ -12,6 +12,7 @@ import io.metastore.raft.divergence.TableHashes;
 import io.metastore.raft.divergence.WholeHashes;
 import io.metastore.raft.maintenance.DamageResponse;
 import io.metastore.raft.maintenance.DiskGuard;
+import io.metastore.raft.maintenance.DiskHandover;
 import io.metastore.raft.maintenance.FileVerifier;
 import io.metastore.raft.maintenance.GuardedMember;
 import io.metastore.raft.maintenance.SpaceGuard;
@@ -21,6 +22,7 @@ import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.snapshot.StoreRepair;
 import io.metastore.raft.snapshot.StoreReplacement;
 import java.nio.file.Path;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -36,6 +38,7 @@ final class Guards {
   private final WholeHashes hashes;
   private final TableHashes tables;
   private final DivergenceCheck check;
+  private final DiskHandover handover;
 
   Guards(
       NodeOptions options,
@@ -44,7 +47,8 @@ final class Guards {
       PublishedStore views,
       ChangeDigests digests,
       Replication replication,
-      ClientServices clients) {
+      ClientServices clients,
+      Executor blocking) {
     this.options = options;
     this.directory = directory.path();
     this.clients = clients;
@@ -58,6 +62,7 @@ final class Guards {
             disks,
             options.metrics());
     peers = replication.peers()::ask;
+    handover = new DiskHandover(options.member().name(), member, peers, blocking);
     hashes = new WholeHashes(revision -> clients.readers().hash(views, revision));
     tables = new TableHashes(views, digests, System::nanoTime);
     long self = directory.identity().memberId();
@@ -87,10 +92,15 @@ final class Guards {
             new DamageResponse(name, member, engine, peers, replacement, repair));
     new FileVerifier(name, engine, FileVerifier.SOON).start(scope, member.views());
     new StoreGuard(name, divergence, directory, member, checks, replacement, failed).start(scope);
-    new DiskGuard(name, options.tuning().electionTimeout(), member, clients.leaseExpirer())
+    new DiskGuard(
+            name, options.tuning().electionTimeout(), member, clients.leaseExpirer(), handover)
         .start(scope);
     new SpaceGuard(name, member, clients.store(), engine, flusher, replacement::freeRoom)
         .start(scope);
+  }
+
+  DiskHandover handover() {
+    return handover;
   }
 
   WholeHashes hashes() {

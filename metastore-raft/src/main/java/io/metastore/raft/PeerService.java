@@ -5,6 +5,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.apply.StateMachine;
 import io.metastore.core.lease.LeaseRenewer;
+import io.metastore.core.message.DiskQuestion;
 import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
@@ -20,6 +21,7 @@ import io.metastore.raft.snapshot.StoreSnapshots;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +39,7 @@ final class PeerService {
   private final StateMachine store;
   private final WholeHashes hashes;
   private final TableHashes tables;
+  private final Function<DiskQuestion, CompletableFuture<Boolean>> disk;
   private final OwnReport report;
 
   /**
@@ -51,7 +54,9 @@ final class PeerService {
       StateMachine store,
       WholeHashes hashes,
       TableHashes tables,
+      Function<DiskQuestion, CompletableFuture<Boolean>> disk,
       OwnReport report) {
+    this.disk = disk;
     this.report = report;
     this.tables = tables;
     this.hashes = hashes;
@@ -112,6 +117,7 @@ final class PeerService {
                   timeout)
               .thenApply(moved -> PeerResponse.newBuilder());
       case ENROL -> membership.enrol(request);
+      case DISK -> disk.apply(request.getDisk()).thenApply(fit -> number(fit ? 1 : 0));
       case VERSIONS ->
           CompletableFuture.completedFuture(
               PeerResponse.newBuilder()

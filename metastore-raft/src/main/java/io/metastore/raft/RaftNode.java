@@ -126,7 +126,8 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
     stateMachine = StateMachine.of(engine, views, replication.proposer(), listeners, memory);
     applyLoop = new ApplyLoop(stateMachine, upkeep.flusher(), options.metrics());
     guards =
-        new Guards(options, directory, disks, views, stateMachine.digests(), replication, clients);
+        new Guards(
+            options, directory, disks, views, stateMachine.digests(), replication, clients, timer);
     report = OwnReport.of(clients.store(), disks, views, engine.damage(), timer);
     lifecycle =
         new Lifecycle(name, directory.path(), replication, applyLoop, upkeep, clients, closing);
@@ -190,6 +191,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
         stateMachine,
         guards.hashes(),
         guards.tables(),
+        guards.handover()::answer,
         report);
   }
 

@@ -18,7 +18,15 @@ public final class PeerServices {
       LeaseRenewer leases, Membership membership, StoreSnapshots snapshots, StateMachine store) {
     WholeHashes hashes = new WholeHashes(revision -> new CompletableFuture<>());
     TableHashes tables = new TableHashes(store, store.digests(), System::nanoTime);
-    return new PeerService(leases, membership, snapshots, store, hashes, tables, OwnReport.empty())
+    return new PeerService(
+            leases,
+            membership,
+            snapshots,
+            store,
+            hashes,
+            tables,
+            disk -> new CompletableFuture<>(),
+            OwnReport.empty())
         ::handle;
   }
 }

@@ -123,6 +123,16 @@ class PipelineIT {
   }
 
   @Test
+  void aReadAtTheLeaderDoesNotWaitForEntriesThatWait() throws Exception {
+    replication("n1").log().applying(true);
+    CompletableFuture<?> put = Nodes.putAsync(cluster.node("n1"), "k", "");
+    Nodes.get(replication("n1").consensus().readBarrier().await());
+    replication("n1").log().applying(false);
+    Nodes.get(put);
+    assertEquals(List.of("first", "k"), Nodes.keys(cluster.node("n1")));
+  }
+
+  @Test
   void aSilentFollowerGetsOneWindowAndTheRestWhenItAnswers() throws Exception {
     holdAnswers("n2");
     long before = end("n2");

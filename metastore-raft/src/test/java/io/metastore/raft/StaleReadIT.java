@@ -68,7 +68,7 @@ class StaleReadIT {
   private static String refusal(LeaderReads reads, Node node) {
     var own = new Confirmation(node.consensus().memberId(), node.consensus().term());
     return reads
-        .next(((RaftNode) node).replication.ratis().division(), own, () -> false)
+        .next(((RaftNode) node).replication.ratis().division(), own)
         .handle((index, failure) -> String.valueOf(failure))
         .getNow("");
   }

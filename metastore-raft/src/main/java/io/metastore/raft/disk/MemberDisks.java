@@ -4,6 +4,8 @@ import io.metastore.raft.directory.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -29,6 +31,11 @@ public record MemberDisks(WatchedDisk log, WatchedDisk store) {
   /** Returns true if no disk stalls. */
   public boolean work() {
     return !log.isStalled() && !store.isStalled();
+  }
+
+  /** Returns how long a call that stalls a disk has run; zero if none runs. */
+  public Duration blockedFor() {
+    return Collections.max(List.of(log.blockedFor(), store.blockedFor()));
   }
 
   /** Returns true if a disk has so little free space that the log is kept short. */

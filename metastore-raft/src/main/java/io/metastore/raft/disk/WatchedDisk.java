@@ -1,12 +1,15 @@
 package io.metastore.raft.disk;
 
 import io.metastore.core.task.Signals;
+import io.metastore.core.task.TaskScope;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>Some calls write for many seconds although the disk works. If one does, a probe writes a few
  * bytes beside it, and the probe must not take long.
  *
- * <p>Thread-safe; {@link #look} belongs to one task.
+ * <p>Thread-safe; {@link #look} and {@link #lookForSlowWrite} belong to one task.
  */
 public final class WatchedDisk {
   private static final Logger LOG = LoggerFactory.getLogger(WatchedDisk.class);
@@ -42,6 +45,9 @@ public final class WatchedDisk {
 
   /** Looks without a slow call after which a disk works again. */
   private static final int LOOKS_UNTIL_WELL = 2 * LOOKS_IN_LIMIT;
+
+  /** A write is slow if it outlasts two such pauses. A pause of the process could fill one. */
+  private static final Duration SLOW_STEP = Duration.ofMillis(10);
 
   /** Result of a check for a stall. */
   public enum Change {
@@ -74,7 +80,8 @@ public final class WatchedDisk {
   // Start of the call with which the disk stalled; null while it works. Written by the watching
   // task, like the fields below.
   private volatile @Nullable Long stalledSince;
-  private volatile boolean blocked;
+  private volatile Duration blockedFor = Duration.ZERO;
+  private volatile SlowLooks slowLooks = SlowLooks.NONE;
   private int looksWithoutSlowCall;
 
   /**
@@ -127,7 +134,8 @@ public final class WatchedDisk {
         slow = call;
       }
     }
-    blocked = slow != null;
+    blockedFor =
+        Duration.ofNanos(slow == null ? 0 : Math.max(1, System.nanoTime() - slow.startNanos));
     if (slow != null) {
       looksWithoutSlowCall = 0;
       if (stalledSince == null) {
@@ -141,11 +149,32 @@ public final class WatchedDisk {
     return Change.NONE;
   }
 
+  /** Records whether a write that runs now is slow. Takes up to 20 ms. */
+  public void lookForSlowWrite() throws InterruptedException {
+    List<Call> writes = new ArrayList<>(running);
+    for (int step = 0; step < 2 && !writes.isEmpty(); step++) {
+      TaskScope.pause(SLOW_STEP.toNanos());
+      writes.retainAll(running);
+    }
+    slowLooks = slowLooks.then(!writes.isEmpty());
+  }
+
+  /** Returns the latest results of {@link #lookForSlowWrite}. */
+  public SlowLooks slowLooks() {
+    return slowLooks;
+  }
+
   /** Writes a few bytes whenever a long call makes that necessary, until interrupted. */
   public void probeLoop() throws InterruptedException {
     while (true) {
       probeDue.acquire();
-      probe();
+      Call watched = write();
+      try {
+        // The long call fails as well if the disk does, and stops the member.
+        boolean unused = probe();
+      } finally {
+        watched.close();
+      }
     }
   }
 
@@ -154,8 +183,8 @@ public final class WatchedDisk {
     return probeDue.availablePermits() > 0;
   }
 
-  private void probe() {
-    Call watched = write();
+  /** Writes a byte durably. Returns false if that fails. */
+  public boolean probe() {
     // The file disappears when it is opened, so no crash leaves it.
     try (FileChannel file =
         FileChannel.open(
@@ -165,11 +194,10 @@ public final class WatchedDisk {
             StandardOpenOption.DELETE_ON_CLOSE)) {
       int unused = file.write(ByteBuffer.allocate(1));
       file.force(true);
+      return true;
     } catch (IOException e) {
-      // The long call fails as well if the disk does, and stops the member.
       LOG.debug("{} not probed", path, e);
-    } finally {
-      watched.close();
+      return false;
     }
   }
 
@@ -180,7 +208,12 @@ public final class WatchedDisk {
 
   /** Returns true if the last look has found a slow call. */
   public boolean isBlocked() {
-    return blocked;
+    return !blockedFor.isZero();
+  }
+
+  /** Returns how long that call had run at the last look; zero if there was none. */
+  public Duration blockedFor() {
+    return blockedFor;
   }
 
   /** Returns the time since the disk stalled; zero if it works. */

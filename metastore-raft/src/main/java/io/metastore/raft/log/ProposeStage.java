@@ -112,11 +112,6 @@ public final class ProposeStage {
     return ((proposals.isReady() || entries.isReady()) && !busy) || full || forwardFailure != null;
   }
 
-  /** Returns true if a leader has something to append. */
-  public boolean hasEntries() {
-    return proposals.isReady() || backlog().bytes() > 0;
-  }
-
   /** Called when the commit stage begins or ceases to apply entries. */
   public void storeApplies(boolean applies) {
     storeApplies = applies;

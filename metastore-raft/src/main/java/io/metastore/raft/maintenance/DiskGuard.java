@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Guard against a disk that neither writes nor fails (ADR 41). While this member has such a disk,
- * it gives up the leadership, is not ready for clients, and lets no lease expire.
+ * Guard against a disk that is slow, or that neither writes nor fails (ADR 41). With either, this
+ * member {@linkplain DiskHandover gives up the leadership}. While a disk stalls, the member is also
+ * not ready for clients, and lets no lease expire.
  *
  * <p>Runs as one task.
  */
@@ -29,16 +30,22 @@ public final class DiskGuard {
   private final Duration limit;
   private final GuardedMember parts;
   private final LeaseExpirer leaseExpirer;
+  private final DiskHandover handover;
   private final Set<WatchedDisk> probed = new HashSet<>();
   private long lastLook = System.nanoTime();
 
   /** Creates the guard of a member without starting it. */
   public DiskGuard(
-      String name, Duration electionTimeout, GuardedMember parts, LeaseExpirer leaseExpirer) {
+      String name,
+      Duration electionTimeout,
+      GuardedMember parts,
+      LeaseExpirer leaseExpirer,
+      DiskHandover handover) {
     this.name = name;
     this.limit = electionTimeout.compareTo(STALL_MIN) > 0 ? electionTimeout : STALL_MIN;
     this.parts = parts;
     this.leaseExpirer = leaseExpirer;
+    this.handover = handover;
   }
 
   /** Starts the task in a scope. */
@@ -66,9 +73,9 @@ public final class DiskGuard {
     parts.disks().all().forEach(disk -> look(disk, now - lastLook));
     lastLook = now;
     leaseExpirer.hold(!parts.disks().work());
-    if (parts.disks().all().stream().anyMatch(WatchedDisk::isBlocked)
-        && parts.log().status().isLeader()) {
-      parts.membership().transferLeadership(limit);
+    parts.disks().log().lookForSlowWrite();
+    if (parts.log().status().isLeader()) {
+      handover.consider(limit);
     }
   }
 

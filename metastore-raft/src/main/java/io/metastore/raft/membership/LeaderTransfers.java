@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +49,12 @@ final class LeaderTransfers {
 
   /** Offers the leadership to one voter after the other, until one leads or the time has passed. */
   void toAny(Deadline deadline) throws InterruptedException {
-    for (long voter : successors()) {
+    toAny(deadline, voter -> true);
+  }
+
+  /** Does the same among some of the voters. */
+  void toAny(Deadline deadline, Predicate<Long> eligible) throws InterruptedException {
+    for (long voter : successors().stream().filter(eligible).toList()) {
       if (deadline.left().toMillis() == 0 || to(voter, deadline)) {
         return;
       }

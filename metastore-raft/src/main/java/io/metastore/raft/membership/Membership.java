@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -217,7 +218,13 @@ public final class Membership implements AutoCloseable {
    * refused, or the time has passed.
    */
   public void transferLeadership(Duration timeout) throws InterruptedException {
-    reconfigurer.transfers().toAny(Deadline.after(timeout));
+    transferLeadership(timeout, voter -> true);
+  }
+
+  /** Does the same among some of the voters. */
+  public void transferLeadership(Duration timeout, Predicate<Long> eligible)
+      throws InterruptedException {
+    reconfigurer.transfers().toAny(Deadline.after(timeout), eligible);
   }
 
   /** Accepts no more changes. */

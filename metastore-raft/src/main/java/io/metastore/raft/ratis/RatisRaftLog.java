@@ -151,7 +151,7 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
     }
     CompletableFuture<ReadIndex> asked =
         leader.equals(ratis.peerId())
-            ? ratis.peers().reads().next(ratis.division(), own, stage::hasEntries)
+            ? ratis.peers().reads().next(ratis.division(), own)
             : links.readIndex(leader, own);
     return unwrapped(asked.thenCompose(this::catchUp));
   }
@@ -272,7 +272,8 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
     return info.getLeaderId() != null;
   }
 
-  private List<Long> otherVoters() {
+  /** Returns the ids of the voters except this member. */
+  public List<Long> otherVoters() {
     return ratis.configuration().getCurrentPeers().stream()
         .map(RaftPeer::getId)
         .filter(id -> !id.equals(ratis.peerId()))

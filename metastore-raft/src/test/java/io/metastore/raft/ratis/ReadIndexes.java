@@ -21,9 +21,6 @@ public final class ReadIndexes {
    * @param term latest term that the other member knows
    */
   public static CompletableFuture<ReadIndex> ask(RatisServer leader, long asker, long term) {
-    return leader
-        .peers()
-        .reads()
-        .next(leader.division(), new Confirmation(asker, term), () -> false);
+    return leader.peers().reads().next(leader.division(), new Confirmation(asker, term));
   }
 }

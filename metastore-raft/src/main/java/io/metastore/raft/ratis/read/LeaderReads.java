@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -49,12 +48,9 @@ public final class LeaderReads {
    * Returns the read index for a read of this member or another one.
    *
    * @param asker confirmation of the reading member, made after the read had arrived there
-   * @param entriesFollow true if entries are about to be sent. Their answers confirm the leader as
-   *     well, so nobody is asked
    * @return fails with {@link RetryableException} if this member does not lead, or not any more
    */
-  public CompletableFuture<ReadIndex> next(
-      RaftServer.Division division, Confirmation asker, BooleanSupplier entriesFollow) {
+  public CompletableFuture<ReadIndex> next(RaftServer.Division division, Confirmation asker) {
     long term = division.getInfo().getCurrentTerm();
     boolean ready = division.getInfo().isLeaderReady();
     long committed = division.getRaftLog().getLastCommittedIndex();
@@ -72,7 +68,7 @@ public final class LeaderReads {
     CompletableFuture<Void> majority =
         isMajority(configuration, confirmed)
             ? CompletableFuture.completedFuture(null)
-            : ask(configuration, confirmed, term, entriesFollow);
+            : ask(configuration, confirmed, term);
     return majority.thenApply(leads -> new ReadIndex(committed));
   }
 
@@ -82,10 +78,7 @@ public final class LeaderReads {
    * entries to another one take its place.
    */
   private CompletableFuture<Void> ask(
-      RaftConfiguration configuration,
-      Set<RaftPeerId> confirmed,
-      long term,
-      BooleanSupplier entriesFollow) {
+      RaftConfiguration configuration, Set<RaftPeerId> confirmed, long term) {
     CompletableFuture<Void> outcome = new CompletableFuture<>();
     Set<RaftPeerId> asked = new HashSet<>(confirmed);
     List<CompletableFuture<Void>> confirmations = new ArrayList<>();
@@ -96,8 +89,8 @@ public final class LeaderReads {
       }
       CompletableFuture<Void> confirmation = sender.confirm(term);
       confirmations.add(confirmation);
-      // Only now: entries that were sent before the confirmation was wanted do not give it.
-      if (needed && !entriesFollow.getAsBoolean()) {
+      // Entries would confirm too, but their answers wait for the disk.
+      if (needed) {
         askNow(sender, term, confirmation);
       }
       CompletableFuture<Void> unused =

@@ -91,10 +91,7 @@ public final class PeerRequests {
       case READ_INDEX -> {
         Confirmation asker = Confirmation.parse(body);
         gate.requireSender(from, asker.member());
-        yield peers
-            .reads()
-            .next(peers.division(), asker, () -> false)
-            .thenApply(ReadIndex::encoded);
+        yield peers.reads().next(peers.division(), asker).thenApply(ReadIndex::encoded);
       }
       case TERM -> done(number(peers.division().getInfo().getCurrentTerm()));
       case PROPOSAL -> peers.receivers().proposals().apply(body).thenApply(appended -> DONE);

@@ -31,6 +31,7 @@ module io.metastore.protocol {
   exports io.metastore.protocol to
       io.metastore.app,
       io.metastore.backup,
+      io.metastore.client.plain,
       io.metastore.core,
       io.metastore.raft,
       io.metastore.tools;

@@ -1,16 +1,17 @@
 package io.metastore.client;
 
+import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.core.message.AuthStatusRequest;
 import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.message.MemberListResponse;
+import io.metastore.protocol.Call;
 import java.net.URI;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -116,11 +117,11 @@ final class EndpointChannel {
           receiver.accept(status, answer);
         };
     if (token != null) {
-      send(EtcdMethods.MEMBERS, PROBE, limited, token, end);
+      send(Call.MEMBERS, PROBE, limited, token, end);
       return;
     }
     send(
-        EtcdMethods.AUTH_STATUS,
+        Call.AUTH_STATUS,
         AuthStatusRequest.getDefaultInstance(),
         limited,
         Session.NO_TOKEN,
@@ -132,18 +133,18 @@ final class EndpointChannel {
                     auth -> MemberListResponse.newBuilder().setHeader(auth.getHeader()).build()));
           } else {
             // Older releases of etcd lack the method or want a token for it, but not for the list.
-            send(EtcdMethods.MEMBERS, PROBE, limited, Session.NO_TOKEN, end);
+            send(Call.MEMBERS, PROBE, limited, Session.NO_TOKEN, end);
           }
         });
   }
 
-  private <Q, R> void send(
-      MethodDescriptor<Q, R> method,
+  private <Q extends Message, R extends Message> void send(
+      Call<Q, R> method,
       Q request,
       CallOptions options,
       String token,
       BiConsumer<Status, Optional<R>> receiver) {
-    ClientCall<Q, R> call = channel.newCall(method, options);
+    ClientCall<Q, R> call = channel.newCall(EtcdMethods.of(method, request), options);
     call.start(
         new ClientCall.Listener<>() {
           private @Nullable R answer;

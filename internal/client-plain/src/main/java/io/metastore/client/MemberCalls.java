@@ -1,6 +1,6 @@
 package io.metastore.client;
 
-import io.grpc.MethodDescriptor;
+import com.google.protobuf.Message;
 import io.grpc.StatusRuntimeException;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.error.ErrorCode;
@@ -13,6 +13,7 @@ import io.metastore.core.message.SnapshotResponse;
 import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.task.Failures;
+import io.metastore.protocol.Call;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -34,7 +35,7 @@ record MemberCalls(ClusterConnection store, ConnectOptions options) {
   record Found(URI endpoint, StatusResponse status) {}
 
   StatusResponse status(URI endpoint, Duration timeout) {
-    return call(endpoint, EtcdMethods.STATUS, StatusRequest.getDefaultInstance(), timeout);
+    return call(endpoint, Call.STATUS, StatusRequest.getDefaultInstance(), timeout);
   }
 
   /**
@@ -70,7 +71,8 @@ record MemberCalls(ClusterConnection store, ConnectOptions options) {
   }
 
   /** Sends a request with the store's token, because a login needs a leader and is expensive. */
-  <Q, R> R call(URI endpoint, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+  <Q extends Message, R extends Message> R call(
+      URI endpoint, Call<Q, R> method, Q request, Duration timeout) {
     String token = store.knownToken();
     try (RemoteMember member = open(endpoint, timeout)) {
       member.useToken(token);
@@ -88,7 +90,7 @@ record MemberCalls(ClusterConnection store, ConnectOptions options) {
         return member.call(method, request, timeout);
       }
     } catch (StatusRuntimeException e) {
-      throw StatusErrors.of(e.getStatus(), !method.isIdempotent());
+      throw StatusErrors.of(e.getStatus(), !method.isIdempotent(request));
     }
   }
 

@@ -1,9 +1,9 @@
 package io.metastore.client;
 
 import com.google.common.util.concurrent.ListenableFuture;
+import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
@@ -15,6 +15,8 @@ import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.task.TaskScope;
+import io.metastore.protocol.Call;
+import io.metastore.protocol.ToolCalls;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -83,7 +85,7 @@ public final class RemoteCluster implements AutoCloseable {
   }
 
   /** Sends a request until it is answered. */
-  public <Q, R> R call(MethodDescriptor<Q, R> method, Q request)
+  public <Q extends Message, R extends Message> R call(Call<Q, R> method, Q request)
       throws IOException, InterruptedException {
     return callAll(method, List.of(request)).getFirst();
   }
@@ -91,16 +93,17 @@ public final class RemoteCluster implements AutoCloseable {
   /** Returns the hash of the history up to a revision, for which the member reads all of it. */
   public HashKVResponse hash(long revision) throws IOException, InterruptedException {
     HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
-    return callAll(EtcdMethods.HASH_KV, List.of(request), HASH_TIMEOUT).getFirst();
+    return callAll(ToolCalls.HASH_KV, List.of(request), HASH_TIMEOUT).getFirst();
   }
 
   /** Sends requests, many at a time, until all are answered. Returns the responses in order. */
-  public <Q, R> List<R> callAll(MethodDescriptor<Q, R> method, List<Q> requests)
+  public <Q extends Message, R extends Message> List<R> callAll(Call<Q, R> method, List<Q> requests)
       throws IOException, InterruptedException {
     return callAll(method, requests, options.requestTimeout());
   }
 
-  private <Q, R> List<R> callAll(MethodDescriptor<Q, R> method, List<Q> requests, Duration timeout)
+  private <Q extends Message, R extends Message> List<R> callAll(
+      Call<Q, R> method, List<Q> requests, Duration timeout)
       throws IOException, InterruptedException {
     List<R> responses = new ArrayList<>(requests.size());
     Retries retries = new Retries();
@@ -111,7 +114,9 @@ public final class RemoteCluster implements AutoCloseable {
             CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
         List<ListenableFuture<R>> sent = new ArrayList<>();
         for (Q request : requests.subList(responses.size(), to)) {
-          sent.add(ClientCalls.futureUnaryCall(channel().newCall(method, call), request));
+          sent.add(
+              ClientCalls.futureUnaryCall(
+                  channel().newCall(EtcdMethods.of(method, request), call), request));
         }
         for (ListenableFuture<R> response : sent) {
           responses.add(response.get());
@@ -205,13 +210,13 @@ public final class RemoteCluster implements AutoCloseable {
 
   /** Returns the state of the present member. */
   public StatusResponse status() throws IOException, InterruptedException {
-    return call(EtcdMethods.STATUS, StatusRequest.getDefaultInstance());
+    return call(Call.STATUS, StatusRequest.getDefaultInstance());
   }
 
   /** Returns the newest revision. Linearizable, except behind a migration's fence in MetaStore. */
   public long revision() throws IOException, InterruptedException {
     try {
-      return call(EtcdMethods.RANGE, oneKey(0)).getHeader().getRevision();
+      return call(Call.RANGE, oneKey(0)).getHeader().getRevision();
     } catch (ClusterException e) {
       if (e.code() == ErrorCode.CORRUPT) {
         return status().getHeader().getRevision();
@@ -251,7 +256,7 @@ public final class RemoteCluster implements AutoCloseable {
   /** Returns false if a revision is below the compaction mark. */
   public boolean isReadable(long revision) throws IOException, InterruptedException {
     try {
-      call(EtcdMethods.RANGE, oneKey(revision));
+      call(Call.RANGE, oneKey(revision));
       return true;
     } catch (ClusterException e) {
       if (e.code() == ErrorCode.COMPACTED) {

@@ -1,5 +1,6 @@
 package io.metastore.client;
 
+import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -15,6 +16,7 @@ import io.metastore.api.ConnectOptions;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.core.message.AuthenticateRequest;
+import io.metastore.protocol.Call;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -68,7 +70,7 @@ public final class RemoteMember implements AutoCloseable {
               .build();
       useToken(Session.NO_TOKEN);
       try {
-        useToken(call(EtcdMethods.AUTHENTICATE, request, options.requestTimeout()).getToken());
+        useToken(call(Call.AUTHENTICATE, request, options.requestTimeout()).getToken());
       } catch (StatusRuntimeException e) {
         if (StatusErrors.code(e.getStatus()) != ErrorCode.AUTH_NOT_ENABLED) {
           throw e;
@@ -87,10 +89,11 @@ public final class RemoteMember implements AutoCloseable {
    *
    * @throws StatusRuntimeException if the member cannot be reached or refuses
    */
-  public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+  public <Q extends Message, R extends Message> R call(
+      Call<Q, R> method, Q request, Duration timeout) {
     return ClientCalls.blockingUnaryCall(
         channel(),
-        method,
+        EtcdMethods.of(method, request),
         CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS),
         request);
   }

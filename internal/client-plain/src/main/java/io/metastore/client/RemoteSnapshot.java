@@ -10,6 +10,7 @@ import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
+import io.metastore.protocol.Call;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -60,7 +61,7 @@ public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
   /** Throws unless a member confirms that it has all acknowledged writes. */
   static void requireCurrent(RemoteMember sender, Duration timeout) {
     try {
-      var unused = sender.call(EtcdMethods.RANGE, LINEARIZABLE_READ, timeout);
+      var unused = sender.call(Call.RANGE, LINEARIZABLE_READ, timeout);
     } catch (StatusRuntimeException e) {
       if (!ErrorCode.CORRUPT.text().equals(e.getStatus().getDescription())) {
         throw e;
@@ -68,9 +69,7 @@ public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
       // Behind the fence of a migration MetaStore shows no keys, but still its members.
       var unused =
           sender.call(
-              EtcdMethods.MEMBERS,
-              MemberListRequest.newBuilder().setLinearizable(true).build(),
-              timeout);
+              Call.MEMBERS, MemberListRequest.newBuilder().setLinearizable(true).build(), timeout);
     }
   }
 

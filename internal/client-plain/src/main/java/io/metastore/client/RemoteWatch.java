@@ -11,6 +11,7 @@ import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
+import io.metastore.protocol.Call;
 import io.metastore.protocol.typed.WatchFeed;
 import io.metastore.protocol.typed.WatchSink;
 import java.time.Duration;
@@ -319,7 +320,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
       RangeRequest read =
           RangeRequest.newBuilder().setKey(create.getKey()).setCountOnly(true).build();
       var unused =
-          RetryingCall.send(connection, EtcdMethods.RANGE, read, READ_TIMEOUT, Integer.MAX_VALUE)
+          RetryingCall.send(connection, Call.RANGE, read, READ_TIMEOUT, Integer.MAX_VALUE)
               .whenComplete(
                   (now, failure) -> {
                     if (!equals(stream)) {

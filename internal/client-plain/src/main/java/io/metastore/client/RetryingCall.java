@@ -1,6 +1,7 @@
 package io.metastore.client;
 
 import com.google.common.collect.Comparators;
+import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ClientStreamTracer;
@@ -13,6 +14,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.core.task.Failures;
+import io.metastore.protocol.Call;
 import io.metastore.protocol.typed.RestoreHeader;
 import java.time.Duration;
 import java.util.HashMap;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param <Q> type of the request
  * @param <R> type of the response
  */
-final class RetryingCall<Q, R> implements EndpointFailover.Traffic {
+final class RetryingCall<Q extends Message, R extends Message> implements EndpointFailover.Traffic {
   private static final Duration RETRY_FIRST = Duration.ofMillis(10);
   private static final Duration RETRY_MAX = Duration.ofMillis(250);
 
@@ -41,8 +43,10 @@ final class RetryingCall<Q, R> implements EndpointFailover.Traffic {
 
   private final ClusterConnection connection;
   private final EndpointFailover failover;
-  private final MethodDescriptor<Q, R> method;
+  private final Call<Q, R> method;
   private final Q request;
+  private final boolean idempotent;
+  private final MethodDescriptor<Q, R> descriptor;
   private final CallOptions options;
   private final Deadline deadline;
   private final LoopTimer retryTimer;
@@ -57,13 +61,15 @@ final class RetryingCall<Q, R> implements EndpointFailover.Traffic {
 
   private RetryingCall(
       ClusterConnection connection,
-      MethodDescriptor<Q, R> method,
+      Call<Q, R> method,
       Q request,
       Duration timeout,
       int answerBytesMax) {
     this.connection = connection;
     this.method = method;
     this.request = request;
+    idempotent = method.isIdempotent(request);
+    descriptor = EtcdMethods.of(method, request);
     failover = connection.failover();
     retryTimer = new LoopTimer(connection);
     deadline = Deadline.after(timeout.toNanos(), TimeUnit.NANOSECONDS);
@@ -80,9 +86,9 @@ final class RetryingCall<Q, R> implements EndpointFailover.Traffic {
    *
    * @param answerBytesMax a larger answer is refused
    */
-  static <Q, R> CompletableFuture<R> send(
+  static <Q extends Message, R extends Message> CompletableFuture<R> send(
       ClusterConnection connection,
-      MethodDescriptor<Q, R> method,
+      Call<Q, R> method,
       Q request,
       Duration timeout,
       int answerBytesMax) {
@@ -107,7 +113,7 @@ final class RetryingCall<Q, R> implements EndpointFailover.Traffic {
 
   /** Sends the request, with the token of the connection's user if there is one. */
   private void attempt() {
-    if (connection.session().isEmpty() || method == EtcdMethods.AUTHENTICATE) {
+    if (connection.session().isEmpty() || method == Call.AUTHENTICATE) {
       attempt(Session.NO_TOKEN);
     } else {
       attemptWith(connection.session().get().token());
@@ -129,14 +135,14 @@ final class RetryingCall<Q, R> implements EndpointFailover.Traffic {
   private void attempt(String token) {
     if (connection.isClosed()) {
       abort();
-    } else if (!answer.isDone() && (attempts.isEmpty() || method.isIdempotent())) {
+    } else if (!answer.isDone() && (attempts.isEmpty() || idempotent)) {
       attempts.computeIfAbsent(failover.pick(), endpoint -> new Attempt(endpoint, token).start());
     }
   }
 
   @Override
   public void move() {
-    if (attempts.isEmpty() || method.isIdempotent()) {
+    if (attempts.isEmpty() || idempotent) {
       attempt();
     } else if (!isSent()) {
       // Only the end of the attempt proves that the request stays unsent.
@@ -165,11 +171,11 @@ final class RetryingCall<Q, R> implements EndpointFailover.Traffic {
     if (needsLogin(failed, status)) {
       refusedToken = failed.endpoint;
       attemptWith(connection.session().orElseThrow().tokenAfter(failed.token));
-    } else if ((turnedAway || (lost && (!failed.sent || method.isIdempotent())))
+    } else if ((turnedAway || (lost && (!failed.sent || idempotent)))
         && deadline.timeRemaining(TimeUnit.NANOSECONDS) > retry.toNanos()) {
       retryTimer.set(retry, this::attempt);
       retry = Comparators.min(retry.multipliedBy(2), RETRY_MAX);
-    } else if (status.getCode() == Status.Code.UNIMPLEMENTED && EtcdMethods.isOptional(method)) {
+    } else if (status.getCode() == Status.Code.UNIMPLEMENTED && method.isOptional()) {
       answer.completeExceptionally(MetastoreException.of(ErrorCode.NOT_CAPABLE));
     } else if (attempts.isEmpty() || !memberFailed) {
       ErrorCode code = StatusErrors.code(status);
@@ -189,7 +195,7 @@ final class RetryingCall<Q, R> implements EndpointFailover.Traffic {
   private boolean needsLogin(Attempt failed, Status status) {
     return !failed.endpoint.equals(refusedToken)
         && connection.session().isPresent()
-        && method != EtcdMethods.AUTHENTICATE
+        && method != Call.AUTHENTICATE
         && Session.needsLogin(failed.token, status);
   }
 
@@ -206,13 +212,12 @@ final class RetryingCall<Q, R> implements EndpointFailover.Traffic {
     Attempt(EndpointChannel endpoint, String token) {
       this.endpoint = endpoint;
       this.token = token;
-      call = endpoint.channel().newCall(method, options.withStreamTracerFactory(new Tracers()));
+      call = endpoint.channel().newCall(descriptor, options.withStreamTracerFactory(new Tracers()));
     }
 
     Attempt start() {
       // A write that waited at a member without a leader could not be sent to another member.
-      Metadata headers =
-          CallHeaders.of(token, connection.hasAlternatives() && !method.isIdempotent());
+      Metadata headers = CallHeaders.of(token, connection.hasAlternatives() && !idempotent);
       if (restored != null) {
         headers.put(CallHeaders.RESTORE, restored);
       }
@@ -248,7 +253,7 @@ final class RetryingCall<Q, R> implements EndpointFailover.Traffic {
       if (MissingTls.REFUSAL.equals(status.getDescription())) {
         sent = false;
       }
-      if (response != null && (status.isOk() || method.getType() != MethodType.UNARY)) {
+      if (response != null && (status.isOk() || descriptor.getType() != MethodType.UNARY)) {
         answer.complete(response);
       } else if (connection.isClosed() && !sent) {
         abort();

@@ -8,6 +8,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.core.message.AuthenticateRequest;
+import io.metastore.protocol.Call;
 import io.metastore.protocol.logging.LogLine;
 import java.time.Duration;
 import java.time.Instant;
@@ -212,7 +213,7 @@ final class Session {
     AuthenticateRequest request =
         AuthenticateRequest.newBuilder().setName(own.name()).setPassword(own.password()).build();
     var unused =
-        RetryingCall.send(connection, EtcdMethods.AUTHENTICATE, request, timeout, Integer.MAX_VALUE)
+        RetryingCall.send(connection, Call.AUTHENTICATE, request, timeout, Integer.MAX_VALUE)
             .whenComplete(
                 (answer, failure) -> {
                   ErrorCode code =

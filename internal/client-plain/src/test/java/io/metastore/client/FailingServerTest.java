@@ -33,6 +33,7 @@ import io.metastore.core.message.MemberListResponse;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.message.SnapshotResponse;
 import io.metastore.core.message.StatusResponse;
+import io.metastore.protocol.Call;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -87,7 +88,7 @@ final class FailingServerTest {
     public ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
       Message any = Empty.getDefaultInstance();
       return ServerMethodDefinition.create(
-          EtcdMethods.unary("Any/Any", any, any).toBuilder()
+          EtcdMethods.of(Call.write("Any/Any", any), any).toBuilder()
               .setType(EtcdMethods.SNAPSHOT.getType())
               .setFullMethodName(name)
               .build(),
@@ -274,7 +275,7 @@ final class FailingServerTest {
     try (Metastore user =
         new GrpcProvider().connect(options.withRequestTimeout(Duration.ofMinutes(1)))) {
       assertEquals(1, user.admin().memberStatuses().size());
-      assertEquals(Set.of(EtcdMethods.STATUS.getFullMethodName()), Set.copyOf(calls));
+      assertEquals(Set.of(Call.STATUS.fullName()), Set.copyOf(calls));
     } finally {
       other.shutdownNow();
     }

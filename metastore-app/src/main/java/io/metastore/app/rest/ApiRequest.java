@@ -146,7 +146,8 @@ final class ApiRequest implements HttpListener {
   /** Starts a call with any number of requests and responses. */
   <Q, R> ServiceCall<Q, R> open(MethodDescriptor<Q, R> method, ServiceCall.Receiver<R> receiver) {
     ServiceCall<Q, R> call =
-        new ServiceCall<>(definition(method), attributes(), exchange.executor(), receiver);
+        new ServiceCall<>(
+            definition(method.getFullMethodName()), attributes(), exchange.executor(), receiver);
     Metadata headers = metadata();
     exchange
         .executor()
@@ -213,11 +214,11 @@ final class ApiRequest implements HttpListener {
     }
   }
 
+  /** Returns a gRPC method of this server. */
   @SuppressWarnings("unchecked") // the full name determines the types of the messages
-  private <Q, R> ServerMethodDefinition<Q, R> definition(MethodDescriptor<Q, R> method) {
+  <Q, R> ServerMethodDefinition<Q, R> definition(String fullName) {
     return (ServerMethodDefinition<Q, R>)
-        Objects.requireNonNull(
-            services.methods().get(method.getFullMethodName()), method.getFullMethodName());
+        Objects.requireNonNull(services.methods().get(fullName), fullName);
   }
 
   private Attributes attributes() {

@@ -1,42 +1,16 @@
 package io.metastore.app.rest;
 
+import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.grpc.stub.KVGrpc;
-import io.metastore.app.grpc.stub.LeaseGrpc;
-import io.metastore.app.grpc.stub.MaintenanceGrpc;
-import io.metastore.app.grpc.stub.OverviewGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
-import io.metastore.core.message.CompactionRequest;
-import io.metastore.core.message.CompactionResponse;
-import io.metastore.core.message.DeleteRangeRequest;
-import io.metastore.core.message.DeleteRangeResponse;
-import io.metastore.core.message.LeaseGrantRequest;
-import io.metastore.core.message.LeaseGrantResponse;
-import io.metastore.core.message.LeaseKeepAliveRequest;
-import io.metastore.core.message.LeaseKeepAliveResponse;
-import io.metastore.core.message.LeaseLeasesRequest;
-import io.metastore.core.message.LeaseLeasesResponse;
-import io.metastore.core.message.LeaseRevokeRequest;
-import io.metastore.core.message.LeaseRevokeResponse;
-import io.metastore.core.message.LeaseTimeToLiveRequest;
-import io.metastore.core.message.LeaseTimeToLiveResponse;
-import io.metastore.core.message.OriginsRequest;
-import io.metastore.core.message.OriginsResponse;
-import io.metastore.core.message.PutRequest;
-import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeRequest;
-import io.metastore.core.message.RangeResponse;
-import io.metastore.core.message.RevisionAtRequest;
-import io.metastore.core.message.RevisionAtResponse;
-import io.metastore.core.message.StatusRequest;
-import io.metastore.core.message.StatusResponse;
-import io.metastore.core.message.TxnRequest;
-import io.metastore.core.message.TxnResponse;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
+import io.metastore.protocol.Call;
 import io.metastore.protocol.typed.RangePieces;
 import io.metastore.protocol.typed.StorePort;
 import io.metastore.protocol.typed.WatchFeed;
@@ -57,6 +31,12 @@ record CallerPort(ApiRequest request) implements StorePort {
     return PulledCall.start(request, method, message).only();
   }
 
+  @Override
+  public <Q extends Message, R extends Message> CompletableFuture<R> call(
+      Call<Q, R> call, Q message, Duration timeout) {
+    return call(request.<Q, R>definition(call.fullName()).getMethodDescriptor(), message);
+  }
+
   /** Returns the failure that a status stands for. */
   static MetastoreException failure(Status status) {
     String text = String.valueOf(status.getDescription());
@@ -64,81 +44,8 @@ record CallerPort(ApiRequest request) implements StorePort {
   }
 
   @Override
-  public CompletableFuture<RangeResponse> range(RangeRequest range, Duration timeout) {
-    return call(KVGrpc.getRangeMethod(), range);
-  }
-
-  @Override
   public RangePieces rangeStream(RangeRequest range, Duration timeout) {
     return PulledCall.start(request, KVGrpc.getRangeStreamMethod(), range)::next;
-  }
-
-  @Override
-  public CompletableFuture<PutResponse> put(PutRequest put, Duration timeout) {
-    return call(KVGrpc.getPutMethod(), put);
-  }
-
-  @Override
-  public CompletableFuture<DeleteRangeResponse> deleteRange(
-      DeleteRangeRequest delete, Duration timeout) {
-    return call(KVGrpc.getDeleteRangeMethod(), delete);
-  }
-
-  @Override
-  public CompletableFuture<TxnResponse> txn(TxnRequest txn, Duration timeout) {
-    return call(KVGrpc.getTxnMethod(), txn);
-  }
-
-  @Override
-  public CompletableFuture<OriginsResponse> origins(OriginsRequest question, Duration timeout) {
-    return call(OverviewGrpc.getOriginsMethod(), question);
-  }
-
-  @Override
-  public CompletableFuture<RevisionAtResponse> revisionAt(
-      RevisionAtRequest question, Duration timeout) {
-    return call(OverviewGrpc.getRevisionAtMethod(), question);
-  }
-
-  @Override
-  public CompletableFuture<CompactionResponse> compact(
-      CompactionRequest compaction, Duration timeout) {
-    return call(KVGrpc.getCompactMethod(), compaction);
-  }
-
-  @Override
-  public CompletableFuture<LeaseGrantResponse> leaseGrant(
-      LeaseGrantRequest grant, Duration timeout) {
-    return call(LeaseGrpc.getLeaseGrantMethod(), grant);
-  }
-
-  @Override
-  public CompletableFuture<LeaseRevokeResponse> leaseRevoke(
-      LeaseRevokeRequest revoke, Duration timeout) {
-    return call(LeaseGrpc.getLeaseRevokeMethod(), revoke);
-  }
-
-  @Override
-  public CompletableFuture<LeaseKeepAliveResponse> leaseKeepAlive(
-      LeaseKeepAliveRequest renewal, Duration timeout) {
-    return call(LeaseGrpc.getLeaseKeepAliveMethod(), renewal);
-  }
-
-  @Override
-  public CompletableFuture<LeaseTimeToLiveResponse> leaseTimeToLive(
-      LeaseTimeToLiveRequest question, Duration timeout) {
-    return call(LeaseGrpc.getLeaseTimeToLiveMethod(), question);
-  }
-
-  @Override
-  public CompletableFuture<LeaseLeasesResponse> leaseLeases(
-      LeaseLeasesRequest question, Duration timeout) {
-    return call(LeaseGrpc.getLeaseLeasesMethod(), question);
-  }
-
-  @Override
-  public CompletableFuture<StatusResponse> status(Duration timeout) {
-    return call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
   }
 
   @Override

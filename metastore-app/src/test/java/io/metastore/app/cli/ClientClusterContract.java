@@ -8,10 +8,10 @@ import io.metastore.api.ConnectOptions;
 import io.metastore.api.Keys;
 import io.metastore.api.Range;
 import io.metastore.app.cli.ClientCall.Ended;
-import io.metastore.client.EtcdMethods;
 import io.metastore.client.RemoteMember;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AlarmType;
+import io.metastore.protocol.Call;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import io.metastore.tools.ExitCodes;
@@ -148,7 +148,7 @@ abstract class ClientClusterContract extends ClientKeysContract {
     try (RemoteMember member =
         RemoteMember.open(URI.create(endpoint), ConnectOptions.to(endpoint))) {
       member.call(
-          EtcdMethods.ALARM,
+          Call.ALARM,
           AlarmRequest.newBuilder()
               .setAction(AlarmRequest.AlarmAction.ACTIVATE)
               .setAlarm(AlarmType.NOSPACE)

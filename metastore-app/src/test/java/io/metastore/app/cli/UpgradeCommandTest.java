@@ -15,7 +15,6 @@ import io.metastore.app.FakeUpgrades;
 import io.metastore.app.TestServer;
 import io.metastore.app.differential.OurNode;
 import io.metastore.app.grpc.stub.AuthGrpc;
-import io.metastore.client.EtcdMethods;
 import io.metastore.client.RemoteMember;
 import io.metastore.core.message.AuthEnableRequest;
 import io.metastore.core.message.AuthRoleAddRequest;
@@ -24,6 +23,7 @@ import io.metastore.core.message.AuthUserGrantRoleRequest;
 import io.metastore.core.message.MemberSupport;
 import io.metastore.core.message.UpgradeRequest;
 import io.metastore.core.version.ClusterVersion;
+import io.metastore.protocol.Call;
 import io.metastore.testkit.network.FreePorts;
 import io.metastore.tools.ExitCodes;
 import java.io.ByteArrayOutputStream;
@@ -185,7 +185,7 @@ final class UpgradeCommandTest {
                   StatusRuntimeException.class,
                   () ->
                       app.call(
-                          EtcdMethods.UPGRADE_FINALIZE,
+                          Call.UPGRADE_FINALIZE,
                           UpgradeRequest.getDefaultInstance(),
                           Duration.ofMinutes(1)));
           assertEquals(

@@ -8,30 +8,14 @@ import io.metastore.api.error.UnavailableException;
 import io.metastore.backup.DiskRoom;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.consensus.ConsensusStatus;
-import io.metastore.core.message.AlarmRequest;
-import io.metastore.core.message.AlarmResponse;
 import io.metastore.core.message.AuthCommand;
-import io.metastore.core.message.AuthRoleGetRequest;
-import io.metastore.core.message.AuthRoleGetResponse;
-import io.metastore.core.message.AuthRoleListResponse;
-import io.metastore.core.message.AuthStatusResponse;
-import io.metastore.core.message.AuthUserGetRequest;
-import io.metastore.core.message.AuthUserGetResponse;
-import io.metastore.core.message.AuthUserListResponse;
 import io.metastore.core.message.Member;
-import io.metastore.core.message.MemberAddRequest;
-import io.metastore.core.message.MemberAddResponse;
 import io.metastore.core.message.MemberListRequest;
-import io.metastore.core.message.MemberListResponse;
-import io.metastore.core.message.MemberPromoteRequest;
-import io.metastore.core.message.MemberRemoveRequest;
-import io.metastore.core.message.MemberUpdateRequest;
 import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.StatusResponse;
-import io.metastore.core.message.UpgradeStatus;
 import io.metastore.core.task.Failures;
 import io.metastore.protocol.typed.AdminPort;
 import io.metastore.raft.Node;
@@ -45,10 +29,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 
 /** Administration through a node in this JVM, with all rights. Thread-safe. */
-record NodeAdminPort(EmbeddedNode embedded) implements AdminPort {
+record NodeAdminPort(NodePort store, EmbeddedNode embedded) implements AdminPort {
   private Node node() {
     return embedded.node();
   }
@@ -70,80 +53,6 @@ record NodeAdminPort(EmbeddedNode embedded) implements AdminPort {
   }
 
   @Override
-  public CompletableFuture<UpgradeStatus> upgradeStatus(Duration timeout) {
-    return withLeader(timeout, left -> node().upgrades().status(left));
-  }
-
-  @Override
-  public CompletableFuture<UpgradeStatus> finalizeUpgrade(Duration timeout) {
-    return withLeader(timeout, left -> node().upgrades().finalizeUpgrade(left));
-  }
-
-  private CompletableFuture<StatusResponse> ownStatus() {
-    return restarts()
-        ? CompletableFuture.failedFuture(ProgramGate.restarting())
-        : CompletableFuture.completedFuture(node().store().status());
-  }
-
-  @Override
-  public CompletableFuture<MemberListResponse> members(
-      MemberListRequest request, Duration timeout) {
-    return request.getLinearizable() || restarts()
-        ? withLeader(timeout, left -> node().cluster().memberList(request, left))
-        : node().cluster().memberList(request, timeout);
-  }
-
-  @Override
-  public CompletableFuture<MemberAddResponse> add(MemberAddRequest request, Duration timeout) {
-    return withLeader(timeout, left -> node().cluster().memberAdd(request, left));
-  }
-
-  @Override
-  public CompletableFuture<?> promote(MemberPromoteRequest request, Duration timeout) {
-    return withLeader(timeout, left -> node().cluster().memberPromote(request, left));
-  }
-
-  @Override
-  public CompletableFuture<?> update(MemberUpdateRequest request, Duration timeout) {
-    return withLeader(timeout, left -> node().cluster().memberUpdate(request, left));
-  }
-
-  @Override
-  public CompletableFuture<?> remove(MemberRemoveRequest request, Duration timeout) {
-    return withLeader(timeout, left -> node().cluster().memberRemove(request, left));
-  }
-
-  @Override
-  public CompletableFuture<AlarmResponse> alarm(AlarmRequest request, Duration timeout) {
-    return withLeader(timeout, left -> node().store().alarm(request, left));
-  }
-
-  @Override
-  public CompletableFuture<AuthUserGetResponse> user(AuthUserGetRequest request, Duration timeout) {
-    return withLeader(timeout, left -> node().auth().userGet(Identity.TRUSTED, request));
-  }
-
-  @Override
-  public CompletableFuture<AuthRoleGetResponse> role(AuthRoleGetRequest request, Duration timeout) {
-    return withLeader(timeout, left -> node().auth().roleGet(Identity.TRUSTED, request));
-  }
-
-  @Override
-  public CompletableFuture<AuthStatusResponse> authStatus(Duration timeout) {
-    return withLeader(timeout, left -> node().auth().status());
-  }
-
-  @Override
-  public CompletableFuture<AuthUserListResponse> users(Duration timeout) {
-    return withLeader(timeout, left -> node().auth().userList(Identity.TRUSTED));
-  }
-
-  @Override
-  public CompletableFuture<AuthRoleListResponse> roles(Duration timeout) {
-    return withLeader(timeout, left -> node().auth().roleList(Identity.TRUSTED));
-  }
-
-  @Override
   public CompletableFuture<?> change(AuthCommand command, Duration timeout) {
     AuthCommand.Builder hashed = command.toBuilder();
     if (!command.getUserAdd().getPassword().isEmpty()) {
@@ -157,7 +66,7 @@ record NodeAdminPort(EmbeddedNode embedded) implements AdminPort {
           .clearPassword()
           .setHashedPassword(hash(command.getUserChangePassword().getPassword()));
     }
-    return withLeader(
+    return store.withLeader(
         timeout,
         left -> node().auth().change(Identity.TRUSTED, hashed.build(), Message.class, left));
   }
@@ -178,13 +87,13 @@ record NodeAdminPort(EmbeddedNode embedded) implements AdminPort {
 
   @Override
   public CompletableFuture<StatusResponse> statusAt(URI endpoint, Duration timeout) {
-    return ownStatus();
+    return store.status();
   }
 
   @Override
   public CompletableFuture<StatusResponse> statusOf(Member member, Duration timeout) {
     return isSelf(member)
-        ? ownStatus()
+        ? store.status()
         : ask(member, PeerRequest.newBuilder().setStatus(PeerNothing.getDefaultInstance()), timeout)
             .thenApply(PeerResponse::getStatus);
   }
@@ -195,11 +104,6 @@ record NodeAdminPort(EmbeddedNode embedded) implements AdminPort {
     return isSelf(leader)
         ? node().cluster().moveLeader(request, timeout)
         : ask(leader, PeerRequest.newBuilder().setMoveLeader(request.getTargetID()), timeout);
-  }
-
-  private <T> CompletableFuture<T> withLeader(
-      Duration timeout, Function<Duration, CompletableFuture<T>> call) {
-    return ProgramGate.of(node()).pass(/* local= */ false, timeout, call);
   }
 
   private boolean isSelf(Member member) {
@@ -231,7 +135,7 @@ record NodeAdminPort(EmbeddedNode embedded) implements AdminPort {
   public void writeSnapshot(OutputStream out, Duration timeout) throws IOException {
     MemberListRequest barrier = MemberListRequest.newBuilder().setLinearizable(true).build();
     try {
-      var unused = members(barrier, timeout).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      var unused = store.members(barrier, timeout).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
       node().store().writeSnapshot(out).get();
     } catch (TimeoutException e) {
       throw new UnavailableException(

@@ -1,89 +1,166 @@
 package io.metastore.raft.embedded;
 
-import com.google.protobuf.MessageLite;
+import static io.metastore.core.auth.Identity.TRUSTED;
+
+import com.google.protobuf.Message;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.core.KeyStream;
 import io.metastore.core.MetadataStore;
-import io.metastore.core.message.CompactionRequest;
-import io.metastore.core.message.CompactionResponse;
-import io.metastore.core.message.DeleteRangeRequest;
-import io.metastore.core.message.DeleteRangeResponse;
-import io.metastore.core.message.LeaseGrantRequest;
-import io.metastore.core.message.LeaseGrantResponse;
-import io.metastore.core.message.LeaseKeepAliveRequest;
-import io.metastore.core.message.LeaseKeepAliveResponse;
-import io.metastore.core.message.LeaseLeasesRequest;
-import io.metastore.core.message.LeaseLeasesResponse;
-import io.metastore.core.message.LeaseRevokeRequest;
-import io.metastore.core.message.LeaseRevokeResponse;
-import io.metastore.core.message.LeaseTimeToLiveRequest;
-import io.metastore.core.message.LeaseTimeToLiveResponse;
-import io.metastore.core.message.OriginsRequest;
-import io.metastore.core.message.OriginsResponse;
-import io.metastore.core.message.PutRequest;
-import io.metastore.core.message.PutResponse;
+import io.metastore.core.message.MemberListRequest;
+import io.metastore.core.message.MemberListResponse;
 import io.metastore.core.message.RangeRequest;
-import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.RangeStreamResponse;
-import io.metastore.core.message.RevisionAtRequest;
-import io.metastore.core.message.RevisionAtResponse;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
-import io.metastore.core.message.TxnResponse;
 import io.metastore.core.txn.Txns;
+import io.metastore.protocol.Call;
 import io.metastore.protocol.typed.AdminPort;
 import io.metastore.protocol.typed.RangePieces;
 import io.metastore.protocol.typed.StorePort;
 import io.metastore.protocol.typed.WatchFeed;
 import io.metastore.protocol.typed.WatchSink;
+import io.metastore.raft.Node;
 import io.metastore.raft.ProgramGate;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Access to a node in this JVM.
- *
- * @param embedded has the present node
- * @param admin the node's administration
- */
-record NodePort(EmbeddedNode embedded, AdminPort admin) implements StorePort {
-  private MetadataStore store() {
-    return embedded.node().store();
+/** Access to a node in this JVM, with all rights. Thread-safe. */
+final class NodePort implements StorePort {
+  /** Method of a part of the node. */
+  private interface Answer<P, Q, R> {
+    CompletableFuture<R> from(P part, Q request, Duration timeout);
+  }
+
+  private final EmbeddedNode embedded;
+  // Only the constructor writes it.
+  private final Map<Call<?, ?>, BiFunction<?, Duration, ?>> answers = new HashMap<>();
+
+  NodePort(EmbeddedNode embedded) {
+    this.embedded = embedded;
+    addMeasured(Call.RANGE, MetadataStore::range);
+    addMeasured(Call.PUT, MetadataStore::put);
+    addMeasured(Call.DELETE_RANGE, MetadataStore::deleteRange);
+    addMeasured(Call.TXN, MetadataStore::txn);
+    addMeasured(Call.LEASE_GRANT, MetadataStore::leaseGrant);
+    addMeasured(Call.LEASE_KEEP_ALIVE, MetadataStore::leaseKeepAlive);
+    addMeasured(Call.LEASES, MetadataStore::leaseLeases);
+    addMeasured(Call.LEASE_TTL, MetadataStore::leaseTimeToLive);
+    addMeasured(Call.LEASE_REVOKE, MetadataStore::leaseRevoke);
+    addMeasured(Call.COMPACT, MetadataStore::compact);
+    addMeasured(Call.ORIGINS, MetadataStore::origins);
+    addMeasured(Call.REVISION_AT, MetadataStore::revisionAt);
+
+    addAdmin(Call.MEMBER_ADD, (node, request, left) -> node.cluster().memberAdd(request, left));
+    addAdmin(
+        Call.MEMBER_PROMOTE, (node, request, left) -> node.cluster().memberPromote(request, left));
+    addAdmin(
+        Call.MEMBER_UPDATE, (node, request, left) -> node.cluster().memberUpdate(request, left));
+    addAdmin(
+        Call.MEMBER_REMOVE, (node, request, left) -> node.cluster().memberRemove(request, left));
+    addAdmin(Call.ALARM, (node, request, left) -> node.store().alarm(request, left));
+    addAdmin(Call.AUTH_STATUS, (node, request, left) -> node.auth().status());
+    addAdmin(Call.USERS, (node, request, left) -> node.auth().userList(TRUSTED));
+    addAdmin(Call.USER_GET, (node, request, left) -> node.auth().userGet(TRUSTED, request));
+    addAdmin(Call.ROLES, (node, request, left) -> node.auth().roleList(TRUSTED));
+    addAdmin(Call.ROLE_GET, (node, request, left) -> node.auth().roleGet(TRUSTED, request));
+    addAdmin(Call.UPGRADE_STATUS, (node, request, left) -> node.upgrades().status(left));
+    addAdmin(Call.UPGRADE_FINALIZE, (node, request, left) -> node.upgrades().finalizeUpgrade(left));
+
+    add(Call.STATUS, (request, timeout) -> status());
+    add(Call.MEMBERS, this::members);
+  }
+
+  private <Q extends Message, R extends Message> void add(
+      Call<Q, R> call, BiFunction<Q, Duration, CompletableFuture<R>> answer) {
+    answers.put(call, answer);
+  }
+
+  /** Adds a call that counts in the metrics. */
+  private <Q extends Message, R extends Message> void addMeasured(
+      Call<Q, R> call, Answer<MetadataStore, Q, R> answer) {
+    String method = call.fullName().substring(call.fullName().indexOf('/') + 1);
+    add(call, (request, timeout) -> run(method, request, timeout, answer));
+  }
+
+  /** Adds a call that waits for a leader, and is not measured. */
+  private <Q extends Message, R extends Message> void addAdmin(
+      Call<Q, R> call, Answer<Node, Q, R> answer) {
+    add(
+        call,
+        (request, timeout) -> withLeader(timeout, left -> answer.from(node(), request, left)));
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // add pairs each call with an answer of its types
+  public <Q extends Message, R extends Message> CompletableFuture<R> call(
+      Call<Q, R> call, Q request, Duration timeout) {
+    var answer = (BiFunction<Q, Duration, CompletableFuture<R>>) answers.get(call);
+    return answer == null
+        ? CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE))
+        : answer.apply(request, timeout);
+  }
+
+  private Node node() {
+    return embedded.node();
   }
 
   private ProgramGate gate() {
-    return ProgramGate.of(embedded.node());
+    return ProgramGate.of(node());
+  }
+
+  <R> CompletableFuture<R> withLeader(
+      Duration timeout, Function<Duration, CompletableFuture<R>> call) {
+    return gate().pass(/* local= */ false, timeout, call);
   }
 
   /** Runs a call when the member can answer it, and measures it. */
-  private <T extends MessageLite> CompletableFuture<T> call(
-      String method,
-      MessageLite request,
-      Duration timeout,
-      BiFunction<MetadataStore, Duration, CompletableFuture<T>> call) {
+  private <Q extends Message, R extends Message> CompletableFuture<R> run(
+      String method, Q request, Duration timeout, Answer<MetadataStore, Q, R> answer) {
     boolean local =
         (request instanceof RangeRequest range && range.getSerializable())
             || (request instanceof TxnRequest txn && Txns.isSerializable(txn));
     NodeMonitor.RequestMeter meter = embedded.monitor().request(method, request);
     return measured(
-        meter, gate().pass(local, timeout, left -> call.apply(meter.admitted(store()), left)));
+        meter,
+        gate()
+            .pass(
+                local,
+                timeout,
+                left -> answer.from(meter.admitted(node().store()), request, left)));
   }
 
-  private static <T extends MessageLite> CompletableFuture<T> measured(
-      NodeMonitor.RequestMeter meter, CompletableFuture<T> answer) {
+  private static <R extends Message> CompletableFuture<R> measured(
+      NodeMonitor.RequestMeter meter, CompletableFuture<R> answer) {
     var unused = answer.whenComplete((response, failure) -> meter.answered(response));
     return answer;
   }
 
-  @Override
-  public boolean isLocalCopy() {
-    return embedded.node().isReplica();
+  CompletableFuture<StatusResponse> status() {
+    return gate().restarts()
+        ? CompletableFuture.failedFuture(ProgramGate.restarting())
+        : CompletableFuture.completedFuture(node().store().status());
+  }
+
+  CompletableFuture<MemberListResponse> members(MemberListRequest request, Duration timeout) {
+    return request.getLinearizable() || gate().restarts()
+        ? withLeader(timeout, left -> node().cluster().memberList(request, left))
+        : node().cluster().memberList(request, timeout);
   }
 
   @Override
-  public CompletableFuture<RangeResponse> range(RangeRequest request, Duration timeout) {
-    return call("Range", request, timeout, (store, left) -> store.range(request, left));
+  public AdminPort admin() {
+    return new NodeAdminPort(this, embedded);
+  }
+
+  @Override
+  public boolean isLocalCopy() {
+    return node().isReplica();
   }
 
   @Override
@@ -97,7 +174,7 @@ record NodePort(EmbeddedNode embedded, AdminPort admin) implements StorePort {
         KeyStream keys = begun;
         return keys != null
             ? measured(embedded.monitor().request("RangeStream", request), keys.next())
-            : call("RangeStream", request, timeout, (store, left) -> first(store));
+            : run("RangeStream", request, timeout, (store, range, left) -> first(store));
       }
 
       private CompletableFuture<RangeStreamResponse> first(MetadataStore store) {
@@ -106,78 +183,6 @@ record NodePort(EmbeddedNode embedded, AdminPort admin) implements StorePort {
         return keys.next();
       }
     };
-  }
-
-  @Override
-  public CompletableFuture<PutResponse> put(PutRequest request, Duration timeout) {
-    return call("Put", request, timeout, (store, left) -> store.put(request, left));
-  }
-
-  @Override
-  public CompletableFuture<DeleteRangeResponse> deleteRange(
-      DeleteRangeRequest request, Duration timeout) {
-    return call("DeleteRange", request, timeout, (store, left) -> store.deleteRange(request, left));
-  }
-
-  @Override
-  public CompletableFuture<TxnResponse> txn(TxnRequest request, Duration timeout) {
-    return call("Txn", request, timeout, (store, left) -> store.txn(request, left));
-  }
-
-  @Override
-  public CompletableFuture<OriginsResponse> origins(OriginsRequest request, Duration timeout) {
-    return call("Origins", request, timeout, (store, left) -> store.origins(request, left));
-  }
-
-  @Override
-  public CompletableFuture<RevisionAtResponse> revisionAt(
-      RevisionAtRequest request, Duration timeout) {
-    return call("RevisionAt", request, timeout, (store, left) -> store.revisionAt(request, left));
-  }
-
-  @Override
-  public CompletableFuture<CompactionResponse> compact(
-      CompactionRequest request, Duration timeout) {
-    return call("Compact", request, timeout, (store, left) -> store.compact(request, left));
-  }
-
-  @Override
-  public CompletableFuture<LeaseGrantResponse> leaseGrant(
-      LeaseGrantRequest request, Duration timeout) {
-    return call("LeaseGrant", request, timeout, (store, left) -> store.leaseGrant(request, left));
-  }
-
-  @Override
-  public CompletableFuture<LeaseRevokeResponse> leaseRevoke(
-      LeaseRevokeRequest request, Duration timeout) {
-    return call("LeaseRevoke", request, timeout, (store, left) -> store.leaseRevoke(request, left));
-  }
-
-  @Override
-  public CompletableFuture<LeaseKeepAliveResponse> leaseKeepAlive(
-      LeaseKeepAliveRequest request, Duration timeout) {
-    return call(
-        "LeaseKeepAlive", request, timeout, (store, left) -> store.leaseKeepAlive(request, left));
-  }
-
-  @Override
-  public CompletableFuture<LeaseTimeToLiveResponse> leaseTimeToLive(
-      LeaseTimeToLiveRequest request, Duration timeout) {
-    return call(
-        "LeaseTimeToLive", request, timeout, (store, left) -> store.leaseTimeToLive(request, left));
-  }
-
-  @Override
-  public CompletableFuture<LeaseLeasesResponse> leaseLeases(
-      LeaseLeasesRequest request, Duration timeout) {
-    return call("LeaseLeases", request, timeout, (store, left) -> store.leaseLeases(request, left));
-  }
-
-  @Override
-  public CompletableFuture<StatusResponse> status(Duration timeout) {
-    return gate().restarts()
-        ? CompletableFuture.failedFuture(ProgramGate.restarting())
-        : CompletableFuture.completedFuture(store().status());
   }
 
   @Override

@@ -172,7 +172,7 @@ public final class NodeProvider implements EmbeddedProvider {
     try {
       Metastore store =
           new TypedMetastore(
-              new NodePort(embedded, new NodeAdminPort(embedded)),
+              new NodePort(embedded),
               options.requestTimeout(),
               endpoints,
               embedded.failure(),

@@ -17,6 +17,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AlarmType;
+import io.metastore.protocol.Call;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
@@ -104,7 +105,7 @@ abstract class AdministrationContract extends AccessControlContract {
       raiser.logIn();
       var unused =
           raiser.call(
-              EtcdMethods.ALARM,
+              Call.ALARM,
               AlarmRequest.newBuilder()
                   .setAction(AlarmRequest.AlarmAction.ACTIVATE)
                   .setMemberID(alarm.memberId())

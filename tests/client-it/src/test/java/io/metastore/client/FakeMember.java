@@ -9,6 +9,11 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.app.grpc.stub.AuthGrpc;
+import io.metastore.app.grpc.stub.ClusterGrpc;
+import io.metastore.app.grpc.stub.KVGrpc;
+import io.metastore.app.grpc.stub.LeaseGrpc;
+import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.core.message.AuthStatusResponse;
 import io.metastore.core.message.AuthenticateResponse;
 import io.metastore.core.message.LeaseKeepAliveResponse;
@@ -82,7 +87,7 @@ final class FakeMember implements AutoCloseable {
   FakeMember(long id) throws IOException {
     ResponseHeader header = ResponseHeader.newBuilder().setMemberId(id).setRevision(10).build();
     add(
-        EtcdMethods.MEMBERS,
+        ClusterGrpc.getMemberListMethod(),
         () ->
             MemberListResponse.newBuilder()
                 .setHeader(header.toBuilder().setClusterId(clusterId))
@@ -90,17 +95,23 @@ final class FakeMember implements AutoCloseable {
                 .addAllMembers(replicas)
                 .build());
     add(
-        EtcdMethods.AUTH_STATUS,
+        AuthGrpc.getAuthStatusMethod(),
         () ->
             AuthStatusResponse.newBuilder()
                 .setHeader(header.toBuilder().setClusterId(clusterId))
                 .build());
-    add(EtcdMethods.AUTHENTICATE, () -> AuthenticateResponse.newBuilder().setToken(token).build());
-    add(EtcdMethods.PUT, PutResponse::getDefaultInstance);
-    add(EtcdMethods.TXN, TxnResponse::getDefaultInstance);
-    add(EtcdMethods.RANGE, () -> RangeResponse.newBuilder().setHeader(header).build());
-    add(EtcdMethods.STATUS, () -> StatusResponse.newBuilder().setHeader(header).build());
-    add(EtcdMethods.LEASE_KEEP_ALIVE, () -> LeaseKeepAliveResponse.newBuilder().setTTL(9).build());
+    add(
+        AuthGrpc.getAuthenticateMethod(),
+        () -> AuthenticateResponse.newBuilder().setToken(token).build());
+    add(KVGrpc.getPutMethod(), PutResponse::getDefaultInstance);
+    add(KVGrpc.getTxnMethod(), TxnResponse::getDefaultInstance);
+    add(KVGrpc.getRangeMethod(), () -> RangeResponse.newBuilder().setHeader(header).build());
+    add(
+        MaintenanceGrpc.getStatusMethod(),
+        () -> StatusResponse.newBuilder().setHeader(header).build());
+    add(
+        LeaseGrpc.getLeaseKeepAliveMethod(),
+        () -> LeaseKeepAliveResponse.newBuilder().setTTL(9).build());
     add(
         EtcdMethods.WATCH,
         () ->

@@ -15,6 +15,7 @@ import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.WatchRequest;
+import io.metastore.protocol.Call;
 import io.metastore.testkit.Await;
 import java.io.IOException;
 import java.net.URI;
@@ -227,7 +228,7 @@ final class FollowingMembersTest {
       var unused =
           RetryingCall.send(
                   guard.connection(),
-                  EtcdMethods.PUT,
+                  Call.PUT,
                   PutRequest.getDefaultInstance(),
                   Duration.ofMinutes(1),
                   Integer.MAX_VALUE)

@@ -19,7 +19,7 @@ final class LeaderPoll implements Administration.Listening {
   private static final Duration INTERVAL = Duration.ofMillis(200);
   private static final LeaderChange NONE = new LeaderChange(0, 0, false);
 
-  private final AdminCalls calls;
+  private final BlockingCalls calls;
   private final Consumer<LeaderChange> listener;
   private final TaskScope own =
       TaskScope.open(
@@ -29,13 +29,13 @@ final class LeaderPoll implements Administration.Listening {
   // Belongs to the task.
   private @Nullable LeaderChange told;
 
-  private LeaderPoll(AdminCalls calls, Consumer<LeaderChange> listener) {
+  private LeaderPoll(BlockingCalls calls, Consumer<LeaderChange> listener) {
     this.calls = calls;
     this.listener = listener;
   }
 
   /** Starts the task, which is cancelled when the store's scope closes. */
-  static LeaderPoll start(AdminCalls calls, Consumer<LeaderChange> listener, TaskScope store) {
+  static LeaderPoll start(BlockingCalls calls, Consumer<LeaderChange> listener, TaskScope store) {
     LeaderPoll poll = new LeaderPoll(calls, listener);
     poll.own.forkRetrying("leader-listener", poll::run);
     // Not awaited: the listener may be the one that closes the store.
@@ -67,7 +67,7 @@ final class LeaderPoll implements Administration.Listening {
 
   private LeaderChange leader() {
     try {
-      LeaderChange known = calls.read(port -> port.leader(calls.timeout()));
+      LeaderChange known = calls.read(port -> port.admin().leader(calls.timeout()));
       return known.hasLeader() ? known : NONE;
     } catch (MetastoreException e) {
       LOG.debug("the leader is unknown, asking again", e);

@@ -1,5 +1,6 @@
 package io.metastore.protocol.typed;
 
+import com.google.protobuf.Message;
 import io.metastore.api.Keys;
 import io.metastore.api.Range;
 import io.metastore.api.RevisionOrigin;
@@ -10,19 +11,18 @@ import io.metastore.core.message.OriginsRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RevisionAtRequest;
 import io.metastore.core.message.RevisionAtResponse;
+import io.metastore.protocol.Call;
 import io.metastore.protocol.EpochMicros;
 import io.metastore.protocol.RevisionTimes;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 
 /** The typed API's calls for the origins of revisions. Thread-safe. */
-record OriginCalls(StorePort port, Duration timeout) {
+record OriginCalls(BlockingCalls calls) {
   private static final int REQUEST_REVISIONS_MAX = 1000;
 
   Map<Long, RevisionOrigin> origins(Keys keys, List<Long> revisions) {
@@ -36,7 +36,7 @@ record OriginCalls(StorePort port, Duration timeout) {
               .setRangeEnd(range.getRangeEnd())
               .addAllRevisions(revisions.subList(from, to))
               .build();
-      await(port.origins(request, timeout))
+      call(Call.ORIGINS, request)
           .getOriginsList()
           .forEach(origin -> origins.put(origin.getRevision(), typed(origin)));
     }
@@ -56,7 +56,7 @@ record OriginCalls(StorePort port, Duration timeout) {
             .setTimeMicros(EpochMicros.of(time))
             .setPresentMicros(RevisionTimes.presentMicros(Instant.now()))
             .build();
-    RevisionAtResponse found = await(port.revisionAt(request, timeout));
+    RevisionAtResponse found = call(Call.REVISION_AT, request);
     if (found.getOldestRevision() != 0) {
       throw new RefusedException(
           ErrorCode.COMPACTED,
@@ -83,9 +83,9 @@ record OriginCalls(StorePort port, Duration timeout) {
     return found.getRevision();
   }
 
-  private <R> R await(CompletableFuture<R> response) {
+  private <Q extends Message, R extends Message> R call(Call<Q, R> call, Q request) {
     try {
-      return Responses.awaitRead(response, timeout);
+      return calls.call(call, request);
     } catch (RefusedException e) {
       throw e.code() == ErrorCode.NOT_CAPABLE
           ? new RefusedException(

@@ -1,32 +1,10 @@
 package io.metastore.protocol.typed;
 
+import com.google.protobuf.Message;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
-import io.metastore.core.message.CompactionRequest;
-import io.metastore.core.message.CompactionResponse;
-import io.metastore.core.message.DeleteRangeRequest;
-import io.metastore.core.message.DeleteRangeResponse;
-import io.metastore.core.message.LeaseGrantRequest;
-import io.metastore.core.message.LeaseGrantResponse;
-import io.metastore.core.message.LeaseKeepAliveRequest;
-import io.metastore.core.message.LeaseKeepAliveResponse;
-import io.metastore.core.message.LeaseLeasesRequest;
-import io.metastore.core.message.LeaseLeasesResponse;
-import io.metastore.core.message.LeaseRevokeRequest;
-import io.metastore.core.message.LeaseRevokeResponse;
-import io.metastore.core.message.LeaseTimeToLiveRequest;
-import io.metastore.core.message.LeaseTimeToLiveResponse;
-import io.metastore.core.message.OriginsRequest;
-import io.metastore.core.message.OriginsResponse;
-import io.metastore.core.message.PutRequest;
-import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeRequest;
-import io.metastore.core.message.RangeResponse;
-import io.metastore.core.message.RevisionAtRequest;
-import io.metastore.core.message.RevisionAtResponse;
-import io.metastore.core.message.StatusResponse;
-import io.metastore.core.message.TxnRequest;
-import io.metastore.core.message.TxnResponse;
+import io.metastore.protocol.Call;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -39,8 +17,9 @@ import java.util.concurrent.CompletableFuture;
  * such as a {@link io.metastore.api.storage.StorageException}.
  */
 public interface StorePort {
-  /** Reads keys. */
-  CompletableFuture<RangeResponse> range(RangeRequest request, Duration timeout);
+  /** Sends a request. */
+  <Q extends Message, R extends Message> CompletableFuture<R> call(
+      Call<Q, R> call, Q request, Duration timeout);
 
   /**
    * Reads keys in key order, piece by piece. A piece is a few MiB at most, or one entry that is
@@ -50,38 +29,6 @@ public interface StorePort {
    * @param timeout time limit for each piece
    */
   RangePieces rangeStream(RangeRequest request, Duration timeout);
-
-  /** Writes a key. */
-  CompletableFuture<PutResponse> put(PutRequest request, Duration timeout);
-
-  /** Deletes keys. */
-  CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request, Duration timeout);
-
-  /** Runs a transaction. */
-  CompletableFuture<TxnResponse> txn(TxnRequest request, Duration timeout);
-
-  /** Discards the history before a revision. */
-  CompletableFuture<CompactionResponse> compact(CompactionRequest request, Duration timeout);
-
-  /** Grants a lease. */
-  CompletableFuture<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request, Duration timeout);
-
-  /** Revokes a lease. */
-  CompletableFuture<LeaseRevokeResponse> leaseRevoke(LeaseRevokeRequest request, Duration timeout);
-
-  /** Renews a lease once. */
-  CompletableFuture<LeaseKeepAliveResponse> leaseKeepAlive(
-      LeaseKeepAliveRequest request, Duration timeout);
-
-  /** Returns the time left of a lease, and its keys. */
-  CompletableFuture<LeaseTimeToLiveResponse> leaseTimeToLive(
-      LeaseTimeToLiveRequest request, Duration timeout);
-
-  /** Returns the ids of all leases. */
-  CompletableFuture<LeaseLeasesResponse> leaseLeases(LeaseLeasesRequest request, Duration timeout);
-
-  /** Returns the state of the member that answers. */
-  CompletableFuture<StatusResponse> status(Duration timeout);
 
   /**
    * Opens a stream for one watch. The stream resumes by itself after a lost connection; its
@@ -97,16 +44,5 @@ public interface StorePort {
   /** Returns the port for the administration. The default refuses. */
   default AdminPort admin() {
     throw MetastoreException.of(ErrorCode.NOT_CAPABLE);
-  }
-
-  /** Returns when and by whom keys were changed. Linearizable. The default refuses. */
-  default CompletableFuture<OriginsResponse> origins(OriginsRequest request, Duration timeout) {
-    return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE));
-  }
-
-  /** Returns the revision that the store had at a time. Linearizable. The default refuses. */
-  default CompletableFuture<RevisionAtResponse> revisionAt(
-      RevisionAtRequest request, Duration timeout) {
-    return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE));
   }
 }

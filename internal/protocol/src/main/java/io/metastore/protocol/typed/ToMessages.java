@@ -119,21 +119,6 @@ final class ToMessages {
     return request.build();
   }
 
-  /** Returns true if no branch of the transaction can change the store. */
-  static boolean isReadOnly(Txn txn) {
-    return txn.success().stream().allMatch(ToMessages::isRead)
-        && txn.failure().stream().allMatch(ToMessages::isRead);
-  }
-
-  private static boolean isRead(Operation operation) {
-    return switch (operation) {
-      case Range range -> true;
-      case Txn txn -> isReadOnly(txn);
-      case Put put -> false;
-      case Delete delete -> false;
-    };
-  }
-
   private static RequestOp operation(Operation operation) {
     RequestOp.Builder request = RequestOp.newBuilder();
     switch (operation) {

@@ -5,20 +5,28 @@ import io.metastore.api.Bytes;
 import io.metastore.api.KeyPermission;
 import io.metastore.api.Keys;
 import io.metastore.api.Range;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.RefusedException;
 import io.metastore.core.message.AuthCommand;
 import io.metastore.core.message.AuthDisableRequest;
 import io.metastore.core.message.AuthEnableRequest;
 import io.metastore.core.message.AuthRoleGetRequest;
+import io.metastore.core.message.AuthRoleListRequest;
+import io.metastore.core.message.AuthStatusRequest;
 import io.metastore.core.message.AuthUserGetRequest;
+import io.metastore.core.message.AuthUserListRequest;
+import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.core.message.Permission;
 import io.metastore.core.message.RangeRequest;
+import io.metastore.protocol.Call;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 
 /** Implementation of {@link AccessControl} over etcd's messages. Thread-safe. */
-record TypedAccessControl(AdminCalls calls) implements AccessControl {
+record TypedAccessControl(BlockingCalls calls) implements AccessControl {
   /** Limit of bcrypt. */
   private static final int PASSWORD_BYTES_MAX = 72;
 
@@ -40,12 +48,33 @@ record TypedAccessControl(AdminCalls calls) implements AccessControl {
   private void change(Consumer<AuthCommand.Builder> change) {
     AuthCommand.Builder command = AuthCommand.newBuilder();
     change.accept(command);
-    calls.write(port -> port.change(command.build(), calls.timeout()));
+    calls.write(port -> port.admin().change(command.build(), calls.timeout()));
   }
 
   @Override
   public boolean isEnabled() {
-    return calls.read(port -> port.authStatus(calls.timeout())).getEnabled();
+    try {
+      return calls.call(Call.AUTH_STATUS, AuthStatusRequest.getDefaultInstance()).getEnabled();
+    } catch (RefusedException e) {
+      if (e.code() != ErrorCode.OTHER) {
+        throw e;
+      }
+      return checksPasswords();
+    }
+  }
+
+  /** Asks etcd before 3.5, which has no method for the status, by a login without a name. */
+  private boolean checksPasswords() {
+    try {
+      calls.call(Call.AUTHENTICATE, AuthenticateRequest.getDefaultInstance());
+      return true;
+    } catch (MetastoreException e) {
+      return switch (e.code()) {
+        case AUTH_FAILED -> true;
+        case AUTH_NOT_ENABLED -> false;
+        default -> throw e;
+      };
+    }
   }
 
   @Override
@@ -60,7 +89,7 @@ record TypedAccessControl(AdminCalls calls) implements AccessControl {
 
   @Override
   public List<String> users() {
-    return calls.read(port -> port.users(calls.timeout())).getUsersList().stream()
+    return calls.call(Call.USERS, AuthUserListRequest.getDefaultInstance()).getUsersList().stream()
         .sorted()
         .toList();
   }
@@ -98,7 +127,7 @@ record TypedAccessControl(AdminCalls calls) implements AccessControl {
   public List<String> rolesOf(String user) {
     AuthUserGetRequest request =
         AuthUserGetRequest.newBuilder().setName(name(user, "user")).build();
-    return List.copyOf(calls.read(port -> port.user(request, calls.timeout())).getRolesList());
+    return List.copyOf(calls.call(Call.USER_GET, request).getRolesList());
   }
 
   @Override
@@ -115,7 +144,7 @@ record TypedAccessControl(AdminCalls calls) implements AccessControl {
 
   @Override
   public List<String> roles() {
-    return calls.read(port -> port.roles(calls.timeout())).getRolesList().stream()
+    return calls.call(Call.ROLES, AuthRoleListRequest.getDefaultInstance()).getRolesList().stream()
         .sorted()
         .toList();
   }
@@ -134,7 +163,7 @@ record TypedAccessControl(AdminCalls calls) implements AccessControl {
   public List<KeyPermission> permissionsOf(String role) {
     AuthRoleGetRequest request =
         AuthRoleGetRequest.newBuilder().setRole(name(role, "role")).build();
-    return calls.read(port -> port.role(request, calls.timeout())).getPermList().stream()
+    return calls.call(Call.ROLE_GET, request).getPermList().stream()
         .map(TypedAccessControl::permission)
         .toList();
   }

@@ -19,8 +19,10 @@ import io.metastore.core.message.MemberRemoveRequest;
 import io.metastore.core.message.MemberUpdateRequest;
 import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.message.StatusResponse;
+import io.metastore.core.message.UpgradeRequest;
 import io.metastore.core.message.UpgradeStatus;
 import io.metastore.core.task.TaskScope;
+import io.metastore.protocol.Call;
 import io.metastore.protocol.UpgradeObstacle;
 import io.metastore.protocol.file.NewFile;
 import java.io.BufferedOutputStream;
@@ -51,7 +53,7 @@ import java.util.function.Supplier;
  *
  * @param scope owner of the listeners' threads
  */
-record TypedAdministration(AdminCalls calls, Supplier<List<URI>> endpoints, TaskScope scope)
+record TypedAdministration(BlockingCalls calls, Supplier<List<URI>> endpoints, TaskScope scope)
     implements Administration {
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(20);
 
@@ -64,6 +66,10 @@ record TypedAdministration(AdminCalls calls, Supplier<List<URI>> endpoints, Task
   private static final Set<ErrorCode> OTHER_LEADER =
       Set.of(ErrorCode.NO_LEADER, ErrorCode.NOT_LEADER, ErrorCode.LEADER_CHANGED);
 
+  private AdminPort admin() {
+    return calls.port().admin();
+  }
+
   @Override
   public List<ClusterMember> members() {
     return list(true).stream().map(TypedAdministration::member).toList();
@@ -72,7 +78,7 @@ record TypedAdministration(AdminCalls calls, Supplier<List<URI>> endpoints, Task
   private List<Member> list(boolean linearizable) {
     MemberListRequest request =
         MemberListRequest.newBuilder().setLinearizable(linearizable).build();
-    return calls.read(port -> port.members(request, calls.timeout())).getMembersList();
+    return calls.call(Call.MEMBERS, request).getMembersList();
   }
 
   private static ClusterMember member(Member member) {
@@ -98,7 +104,7 @@ record TypedAdministration(AdminCalls calls, Supplier<List<URI>> endpoints, Task
   private ClusterMember add(List<URI> urls, boolean learner) {
     MemberAddRequest request =
         MemberAddRequest.newBuilder().addAllPeerURLs(checked(urls)).setIsLearner(learner).build();
-    return member(calls.write(port -> port.add(request, calls.timeout())).getMember());
+    return member(calls.call(Call.MEMBER_ADD, request).getMember());
   }
 
   private static List<String> checked(List<URI> peerUrls) {
@@ -117,26 +123,26 @@ record TypedAdministration(AdminCalls calls, Supplier<List<URI>> endpoints, Task
   @Override
   public void promoteMember(long id) {
     MemberPromoteRequest request = MemberPromoteRequest.newBuilder().setID(id).build();
-    calls.write(port -> port.promote(request, calls.timeout()));
+    calls.call(Call.MEMBER_PROMOTE, request);
   }
 
   @Override
   public void updateMember(long id, List<URI> peerUrls) {
     MemberUpdateRequest request =
         MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(checked(peerUrls)).build();
-    calls.write(port -> port.update(request, calls.timeout()));
+    calls.call(Call.MEMBER_UPDATE, request);
   }
 
   @Override
   public void removeMember(long id) {
     MemberRemoveRequest request = MemberRemoveRequest.newBuilder().setID(id).build();
-    calls.write(port -> port.remove(request, calls.timeout()));
+    calls.call(Call.MEMBER_REMOVE, request);
   }
 
   @Override
   public SequencedMap<ClusterMember, StatusReport> memberStatuses() {
     SequencedMap<ClusterMember, StatusReport> reports = new LinkedHashMap<>();
-    ask(list(false), member -> calls.port().statusOf(member, timeoutFor(member)))
+    ask(list(false), member -> admin().statusOf(member, timeoutFor(member)))
         .forEach((member, report) -> reports.put(member(member), report));
     return reports;
   }
@@ -151,7 +157,7 @@ record TypedAdministration(AdminCalls calls, Supplier<List<URI>> endpoints, Task
   @Override
   public SequencedMap<URI, StatusReport> endpointStatuses() {
     calls.requireOpen().run();
-    return ask(endpoints.get(), endpoint -> calls.port().statusAt(endpoint, calls.timeout()));
+    return ask(endpoints.get(), endpoint -> admin().statusAt(endpoint, calls.timeout()));
   }
 
   /** Asks all at the same time, so that a silent one does not delay the others. */
@@ -217,7 +223,7 @@ record TypedAdministration(AdminCalls calls, Supplier<List<URI>> endpoints, Task
               .orElseThrow(() -> MetastoreException.of(ErrorCode.NO_LEADER));
       if (leaderId != id) {
         MoveLeaderRequest request = MoveLeaderRequest.newBuilder().setTargetID(id).build();
-        calls.write(port -> port.moveLeader(leader, request, calls.timeout()));
+        calls.write(port -> port.admin().moveLeader(leader, request, calls.timeout()));
       }
       return true;
     } catch (MetastoreException e) {
@@ -229,7 +235,7 @@ record TypedAdministration(AdminCalls calls, Supplier<List<URI>> endpoints, Task
   }
 
   private long leaderId() {
-    return calls.read(port -> port.leader(calls.timeout())).leaderId();
+    return calls.read(port -> port.admin().leader(calls.timeout())).leaderId();
   }
 
   @Override
@@ -241,10 +247,7 @@ record TypedAdministration(AdminCalls calls, Supplier<List<URI>> endpoints, Task
 
   @Override
   public List<Alarm> alarms() {
-    return calls
-        .read(port -> port.alarm(AlarmRequest.getDefaultInstance(), calls.timeout()))
-        .getAlarmsList()
-        .stream()
+    return calls.call(Call.ALARM, AlarmRequest.getDefaultInstance()).getAlarmsList().stream()
         .map(
             raised ->
                 new Alarm(
@@ -264,7 +267,7 @@ record TypedAdministration(AdminCalls calls, Supplier<List<URI>> endpoints, Task
             .setMemberID(alarm.memberId())
             .setAlarm(kind == Alarm.Kind.NO_SPACE ? AlarmType.NOSPACE : AlarmType.CORRUPT)
             .build();
-    return calls.write(port -> port.alarm(request, calls.timeout())).getAlarmsCount() > 0;
+    return calls.call(Call.ALARM, request).getAlarmsCount() > 0;
   }
 
   @Override
@@ -279,8 +282,8 @@ record TypedAdministration(AdminCalls calls, Supplier<List<URI>> endpoints, Task
       throw new NoSuchFileException(folder.toString(), null, "create the snapshot's folder first");
     }
     try (NewFile saved = NewFile.begin(file, false)) {
-      try (OutputStream out = new BufferedOutputStream(calls.port().guard(saved.write(), folder))) {
-        calls.port().writeSnapshot(out, calls.timeout());
+      try (OutputStream out = new BufferedOutputStream(admin().guard(saved.write(), folder))) {
+        admin().writeSnapshot(out, calls.timeout());
       }
       saved.complete();
     } catch (MetastoreException e) {
@@ -295,14 +298,17 @@ record TypedAdministration(AdminCalls calls, Supplier<List<URI>> endpoints, Task
 
   @Override
   public int clusterVersion() {
-    return calls.read(port -> port.upgradeStatus(calls.timeout())).getVersion();
+    return calls.call(Call.UPGRADE_STATUS, UpgradeRequest.getDefaultInstance()).getVersion();
   }
 
   @Override
   public int finalizeUpgrade() {
+    UpgradeRequest request = UpgradeRequest.getDefaultInstance();
     // Without this check, a cluster of two releases might be raised to a version between them.
-    requireNoObstacle(calls.read(port -> port.upgradeStatus(calls.timeout())));
-    UpgradeStatus after = calls.write(port -> port.finalizeUpgrade(calls.timeout()));
+    requireNoObstacle(calls.call(Call.UPGRADE_STATUS, request));
+    // Idempotent, but no read: after a timeout, the outcome is unknown.
+    UpgradeStatus after =
+        calls.write(port -> port.call(Call.UPGRADE_FINALIZE, request, calls.timeout()));
     requireNoObstacle(after);
     return after.getVersion();
   }
@@ -319,6 +325,6 @@ record TypedAdministration(AdminCalls calls, Supplier<List<URI>> endpoints, Task
   @Override
   public String metrics() {
     calls.requireOpen().run();
-    return calls.port().metrics();
+    return admin().metrics();
   }
 }

@@ -3,6 +3,7 @@ package io.metastore.protocol.typed;
 import io.metastore.api.Lease;
 import io.metastore.core.message.LeaseKeepAliveRequest;
 import io.metastore.core.task.ScopeTimer;
+import io.metastore.protocol.Call;
 import io.metastore.protocol.logging.LogLine;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -104,7 +105,7 @@ final class TypedLease implements Lease {
     CompletableFuture<Void> next = renewAt(timer, sent + interval());
     var unused =
         CompletableFuture.completedFuture(LeaseKeepAliveRequest.newBuilder().setID(id).build())
-            .thenCompose(request -> port.leaseKeepAlive(request, timeout))
+            .thenCompose(request -> port.call(Call.LEASE_KEEP_ALIVE, request, timeout))
             .thenAccept(renewed -> extend(sent, renewed.getTTL()))
             .whenComplete(
                 (renewed, failure) -> {

@@ -31,9 +31,10 @@ import io.metastore.core.message.LeaseLeasesRequest;
 import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.LeaseTimeToLiveResponse;
-import io.metastore.core.message.TxnResponse;
+import io.metastore.core.message.StatusRequest;
 import io.metastore.core.task.Failures;
 import io.metastore.core.task.TaskScope;
+import io.metastore.protocol.Call;
 import io.metastore.protocol.FixedTermGrants;
 import java.net.URI;
 import java.time.Duration;
@@ -59,8 +60,7 @@ public final class TypedMetastore implements Metastore, RecipeHost {
   private static final Duration TIMEOUT_MAX = Duration.ofDays(36_500);
 
   private final AsyncMetastore async = Metastore.super.async();
-  private final StorePort port;
-  private final Duration timeout;
+  private final BlockingCalls calls;
   private final Supplier<List<URI>> endpoints;
   private final Runnable closer;
   private final TaskScope scope;
@@ -98,8 +98,7 @@ public final class TypedMetastore implements Metastore, RecipeHost {
       Supplier<List<URI>> endpoints,
       CompletableFuture<Void> stopped,
       Runnable closer) {
-    this.port = port;
-    this.timeout = timeout;
+    calls = new BlockingCalls(port, timeout, this::requireOpen);
     this.endpoints = endpoints;
     this.closer = closer;
     ended = new CompletableFuture<>();
@@ -116,8 +115,7 @@ public final class TypedMetastore implements Metastore, RecipeHost {
 
   /** Creates another reference to the same store, with its own timeout. */
   private TypedMetastore(TypedMetastore other, Duration timeout) {
-    this.timeout = timeout;
-    port = other.port;
+    calls = new BlockingCalls(other.calls.port(), timeout, this::requireOpen);
     endpoints = other.endpoints;
     closer = other.closer;
     scope = other.scope;
@@ -140,38 +138,28 @@ public final class TypedMetastore implements Metastore, RecipeHost {
 
   @Override
   public RangeResult range(Range range) {
-    requireOpen();
-    return FromMessages.range(
-        Responses.awaitRead(port.range(ToMessages.range(range), timeout), timeout));
+    return FromMessages.range(calls.call(Call.RANGE, ToMessages.range(range)));
   }
 
   @Override
   public Stream<KeyValue> stream(Range range) {
     requireOpen();
-    return RangeSpliterator.stream(port, range, timeout);
+    return RangeSpliterator.stream(calls.port(), range, timeout());
   }
 
   @Override
   public PutResult put(Put put) {
-    requireOpen();
-    return FromMessages.put(Responses.awaitWrite(port.put(ToMessages.put(put), timeout), timeout));
+    return FromMessages.put(calls.call(Call.PUT, ToMessages.put(put)));
   }
 
   @Override
   public DeleteResult delete(Delete delete) {
-    requireOpen();
-    return FromMessages.delete(
-        Responses.awaitWrite(port.deleteRange(ToMessages.delete(delete), timeout), timeout));
+    return FromMessages.delete(calls.call(Call.DELETE_RANGE, ToMessages.delete(delete)));
   }
 
   @Override
   public TxnResult txn(Txn txn) {
-    requireOpen();
-    CompletableFuture<TxnResponse> answer = port.txn(ToMessages.txn(txn), timeout);
-    return FromMessages.txn(
-        ToMessages.isReadOnly(txn)
-            ? Responses.awaitRead(answer, timeout)
-            : Responses.awaitWrite(answer, timeout));
+    return FromMessages.txn(calls.call(Call.TXN, ToMessages.txn(txn)));
   }
 
   @Override
@@ -187,7 +175,7 @@ public final class TypedMetastore implements Metastore, RecipeHost {
    */
   public Watch watch(WatchOptions options, boolean fragments) {
     TypedWatch watch = openWatch(options, fragments);
-    watch.awaitStart(timeout);
+    watch.awaitStart(timeout());
     return watch;
   }
 
@@ -198,7 +186,7 @@ public final class TypedMetastore implements Metastore, RecipeHost {
 
   private TypedWatch openWatch(WatchOptions options, boolean fragments) {
     requireOpen();
-    TypedWatch watch = TypedWatch.open(port, options, fragments, watches::remove);
+    TypedWatch watch = TypedWatch.open(calls.port(), options, fragments, watches::remove);
     watches.add(watch);
     // close() sets closing before it reads watches, so either it sees this watch, or closing is
     // seen here.
@@ -213,10 +201,9 @@ public final class TypedMetastore implements Metastore, RecipeHost {
 
   @Override
   public Lease lease(Duration ttl) {
-    requireOpen();
     long asked = System.nanoTime();
     LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(ttl.toSeconds()).build();
-    LeaseGrantResponse granted = Responses.awaitWrite(port.leaseGrant(request, timeout), timeout);
+    LeaseGrantResponse granted = calls.call(Call.LEASE_GRANT, request);
     long answered = System.nanoTime();
     // The grant may have waited for a member that starts. Its TTL then counts from a renewal.
     if (Duration.ofNanos(answered - asked).multipliedBy(2).toSeconds() >= granted.getTTL()
@@ -224,7 +211,8 @@ public final class TypedMetastore implements Metastore, RecipeHost {
       asked = answered;
     }
     TypedLease lease =
-        new TypedLease(this, port, granted.getID(), Duration.ofSeconds(granted.getTTL()), asked);
+        new TypedLease(
+            this, calls.port(), granted.getID(), Duration.ofSeconds(granted.getTTL()), asked);
     lease.keepAlive(renewals.started());
     requireOpen();
     return lease;
@@ -232,48 +220,39 @@ public final class TypedMetastore implements Metastore, RecipeHost {
 
   @Override
   public long grantLease(long id, Duration ttl) {
-    requireOpen();
     LeaseGrantRequest request =
         FixedTermGrants.mark(
             LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl.toSeconds()).build());
-    return Responses.awaitWrite(port.leaseGrant(request, timeout), timeout).getID();
+    return calls.call(Call.LEASE_GRANT, request).getID();
   }
 
   @Override
   public Optional<Duration> renewLease(long id) {
-    requireOpen();
     LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
-    long ttl = Responses.awaitRead(port.leaseKeepAlive(request, timeout), timeout).getTTL();
+    long ttl = calls.call(Call.LEASE_KEEP_ALIVE, request).getTTL();
     return ttl > 0 ? Optional.of(Duration.ofSeconds(ttl)) : Optional.empty();
   }
 
   @Override
   public List<Long> leases() {
-    requireOpen();
-    return Responses.awaitRead(
-            port.leaseLeases(LeaseLeasesRequest.getDefaultInstance(), timeout), timeout)
-        .getLeasesList()
-        .stream()
+    return calls.call(Call.LEASES, LeaseLeasesRequest.getDefaultInstance()).getLeasesList().stream()
         .map(lease -> lease.getID())
         .toList();
   }
 
   @Override
   public Optional<LeaseStatus> leaseStatus(long id) {
-    requireOpen();
     LeaseTimeToLiveRequest request =
         LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build();
-    LeaseTimeToLiveResponse status =
-        Responses.awaitRead(port.leaseTimeToLive(request, timeout), timeout);
+    LeaseTimeToLiveResponse status = calls.call(Call.LEASE_TTL, request);
     return status.getTTL() < 0 ? Optional.empty() : Optional.of(FromMessages.lease(status));
   }
 
   @Override
   public boolean revokeLease(long id) {
-    requireOpen();
     LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(id).build();
     try {
-      Responses.awaitWrite(port.leaseRevoke(request, timeout), timeout);
+      calls.call(Call.LEASE_REVOKE, request);
       return true;
     } catch (RefusedException e) {
       if (e.code() == ErrorCode.LEASE_NOT_FOUND) {
@@ -291,32 +270,28 @@ public final class TypedMetastore implements Metastore, RecipeHost {
   @Override
   public Map<Long, RevisionOrigin> origins(Keys keys, List<Long> revisions) {
     requireOpen();
-    return new OriginCalls(port, timeout).origins(keys, revisions);
+    return new OriginCalls(calls).origins(keys, revisions);
   }
 
   @Override
   public long revisionAt(Instant time) {
-    requireOpen();
-    return new OriginCalls(port, timeout).revisionAt(time);
+    return new OriginCalls(calls).revisionAt(time);
   }
 
   @Override
   public void compact(long revision) {
-    requireOpen();
     CompactionRequest request = CompactionRequest.newBuilder().setRevision(revision).build();
-    Responses.awaitWrite(port.compact(request, timeout), timeout);
+    calls.call(Call.COMPACT, request);
   }
 
   @Override
   public Status status() {
-    requireOpen();
-    return FromMessages.status(Responses.awaitRead(port.status(timeout), timeout));
+    return FromMessages.status(calls.call(Call.STATUS, StatusRequest.getDefaultInstance()));
   }
 
   @Override
   public Administration admin() {
-    return new TypedAdministration(
-        new AdminCalls(port.admin(), timeout, this::requireOpen), endpoints, scope);
+    return new TypedAdministration(calls, endpoints, scope);
   }
 
   @Override
@@ -326,7 +301,7 @@ public final class TypedMetastore implements Metastore, RecipeHost {
 
   @Override
   public boolean isLocalCopy() {
-    return port.isLocalCopy();
+    return calls.port().isLocalCopy();
   }
 
   @Override
@@ -355,7 +330,7 @@ public final class TypedMetastore implements Metastore, RecipeHost {
 
   @Override
   public Duration timeout() {
-    return timeout;
+    return calls.timeout();
   }
 
   @Override

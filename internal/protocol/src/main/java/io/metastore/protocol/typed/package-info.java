@@ -6,7 +6,7 @@
  * <pre>
  *   store.put("a", "x")                                  the caller's thread
  *     ToMessages.put          → PutRequest
- *     StorePort.put           → future of a PutResponse  NodePort, or GrpcPort of the client
+ *     StorePort.call(PUT, …)  → future of a PutResponse  NodePort, or GrpcPort of the client
  *     Responses.awaitWrite    → waits; failures become MetastoreExceptions
  *     FromMessages.put        → PutResult
  * </pre>

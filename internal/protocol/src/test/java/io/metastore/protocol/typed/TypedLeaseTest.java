@@ -8,6 +8,7 @@ import io.metastore.core.message.LeaseGrantResponse;
 import io.metastore.core.message.LeaseKeepAliveResponse;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
+import io.metastore.protocol.Call;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -39,7 +40,7 @@ final class TypedLeaseTest {
               StorePort.class.getClassLoader(),
               new Class<?>[] {StorePort.class},
               (proxy, method, arguments) -> {
-                Renewal renewal = new Renewal((Duration) arguments[1], new CompletableFuture<>());
+                Renewal renewal = new Renewal((Duration) arguments[2], new CompletableFuture<>());
                 renewals.add(renewal);
                 return renewal.answer();
               });
@@ -62,14 +63,14 @@ final class TypedLeaseTest {
 
   @Test
   void aLeaseWhoseGrantHasWaitedIsRenewedBeforeItsUse() {
-    List<String> calls = new CopyOnWriteArrayList<>();
+    List<Object> calls = new CopyOnWriteArrayList<>();
     Thread caller = Thread.currentThread();
     InvocationHandler slowGrant =
         (proxy, method, arguments) -> {
           if (Thread.currentThread().equals(caller)) {
-            calls.add(method.getName());
+            calls.add(arguments[0]);
           }
-          return method.getName().equals("leaseGrant")
+          return arguments[0].equals(Call.LEASE_GRANT)
               ? new CompletableFuture<>()
                   .completeOnTimeout(
                       LeaseGrantResponse.newBuilder().setTTL(1).build(), 600, TimeUnit.MILLISECONDS)
@@ -81,7 +82,7 @@ final class TypedLeaseTest {
     try (var store =
         new TypedMetastore(slow, TTL, List.of(), new CompletableFuture<>(), () -> {})) {
       var unused = store.lease(Duration.ofSeconds(1));
-      assertTrue(calls.contains("leaseKeepAlive"), calls::toString);
+      assertTrue(calls.contains(Call.LEASE_KEEP_ALIVE), calls::toString);
     }
   }
 

@@ -12,11 +12,14 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.storage.StorageException;
+import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseGrantResponse;
+import io.metastore.core.message.LeaseKeepAliveRequest;
 import io.metastore.core.message.LeaseKeepAliveResponse;
 import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.LeaseRevokeResponse;
 import io.metastore.core.message.WatchRequest;
+import io.metastore.protocol.Call;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
@@ -54,16 +57,16 @@ final class TypedMetastoreTest {
             StorePort.class.getClassLoader(),
             new Class<?>[] {StorePort.class},
             (proxy, method, arguments) ->
-                switch (method.getName()) {
-                  case "leaseGrant" ->
+                switch (arguments[0] instanceof Call ? arguments[1] : arguments[0]) {
+                  case LeaseGrantRequest grant ->
                       CompletableFuture.completedFuture(
                           LeaseGrantResponse.newBuilder()
                               .setID(renewals.get() + 7)
                               .setTTL(TTL_SECONDS)
                               .build());
-                  case "leaseKeepAlive" -> renewal();
-                  case "watch" -> new StuckStream();
-                  case "leaseRevoke" -> revocation((LeaseRevokeRequest) arguments[0]);
+                  case LeaseKeepAliveRequest renewal -> renewal();
+                  case WatchSink sink -> new StuckStream();
+                  case LeaseRevokeRequest revoke -> revocation(revoke);
                   default -> throw new UnsupportedOperationException(method.getName());
                 });
   }

@@ -1,16 +1,16 @@
 package io.metastore.tools.command;
 
-import io.grpc.MethodDescriptor;
+import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.error.ErrorCode;
-import io.metastore.client.EtcdMethods;
 import io.metastore.client.RemoteMember;
-import io.metastore.client.ToolMethods;
 import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.OverviewRequest;
 import io.metastore.core.message.TrafficReport;
+import io.metastore.protocol.Call;
+import io.metastore.protocol.ToolCalls;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.CommandFailure;
 import java.io.IOException;
@@ -41,7 +41,7 @@ final class OverviewClient implements AutoCloseable {
 
   TrafficReport traffic() throws IOException {
     Map<URI, Status> failures = new LinkedHashMap<>();
-    return read(EtcdMethods.TRAFFIC, options.endpoints(), options.requestTimeout(), failures)
+    return read(ToolCalls.TRAFFIC, options.endpoints(), options.requestTimeout(), failures)
         .orElseThrow(() -> explain(failures));
   }
 
@@ -56,14 +56,14 @@ final class OverviewClient implements AutoCloseable {
     List<URI> endpoints =
         options.endpoints().stream().sorted(Comparator.comparing(silent::contains)).toList();
     Optional<ClusterReport> report =
-        read(ToolMethods.CLUSTER, endpoints, options.requestTimeout().plus(SILENCE), failures);
+        read(ToolCalls.CLUSTER, endpoints, options.requestTimeout().plus(SILENCE), failures);
     return report.isEmpty() && failures.values().stream().anyMatch(OverviewClient::isUnknownCall)
         ? Optional.of(ClusterReport.getDefaultInstance())
         : report;
   }
 
-  private <R> Optional<R> read(
-      MethodDescriptor<OverviewRequest, R> method,
+  private <R extends Message> Optional<R> read(
+      Call<OverviewRequest, R> method,
       List<URI> endpoints,
       Duration timeout,
       Map<URI, Status> failures)
@@ -84,7 +84,7 @@ final class OverviewClient implements AutoCloseable {
         close();
         failures.put(endpoint, e.getStatus());
         if (isDenied(e.getStatus())
-            || (isUnknownCall(e.getStatus()) && method.equals(ToolMethods.CLUSTER))) {
+            || (isUnknownCall(e.getStatus()) && method.equals(ToolCalls.CLUSTER))) {
           break;
         }
       }

@@ -2,10 +2,10 @@ package io.metastore.tools.context;
 
 import io.grpc.StatusRuntimeException;
 import io.metastore.api.ConnectOptions;
-import io.metastore.client.EtcdMethods;
 import io.metastore.client.RemoteMember;
 import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.message.MemberListResponse;
+import io.metastore.protocol.Call;
 import io.metastore.tools.terminal.CommandFailure;
 import java.io.IOException;
 import java.util.HashMap;
@@ -63,9 +63,7 @@ final class RepeatedEndpoints {
         member.logIn();
         return Optional.of(
             member.call(
-                EtcdMethods.MEMBERS,
-                MemberListRequest.getDefaultInstance(),
-                options.requestTimeout()));
+                Call.MEMBERS, MemberListRequest.getDefaultInstance(), options.requestTimeout()));
       }
     } catch (StatusRuntimeException | IOException | CommandFailure e) {
       // The command reports the cause itself if it needs this endpoint.

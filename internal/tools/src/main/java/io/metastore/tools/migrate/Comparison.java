@@ -1,11 +1,11 @@
 package io.metastore.tools.migrate;
 
 import com.google.protobuf.ByteString;
-import io.metastore.client.EtcdMethods;
 import io.metastore.client.RemoteCluster;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
+import io.metastore.protocol.Call;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.zip.CRC32C;
@@ -47,8 +47,8 @@ record Comparison(RemoteCluster source, RemoteCluster copy, long revision) {
               .setRevision(revision)
               .setLimit(limit)
               .build();
-      RangeResponse ours = copy.call(EtcdMethods.RANGE, page);
-      RangeResponse theirs = source.call(EtcdMethods.RANGE, page);
+      RangeResponse ours = copy.call(Call.RANGE, page);
+      RangeResponse theirs = source.call(Call.RANGE, page);
       if (!ours.getKvsList().equals(theirs.getKvsList()) || ours.getMore() != theirs.getMore()) {
         return new Result(keys, (int) hash.getValue(), difference(theirs, ours));
       }

@@ -1,11 +1,11 @@
 package io.metastore.tools.migrate;
 
-import io.metastore.client.EtcdMethods;
 import io.metastore.client.RemoteCluster;
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AlarmRequest.AlarmAction;
 import io.metastore.core.message.AlarmType;
+import io.metastore.protocol.Call;
 import java.io.IOException;
 import java.net.URI;
 
@@ -45,7 +45,7 @@ record Fence(RemoteCluster cluster) {
 
   private void send(AlarmAction action) throws IOException, InterruptedException {
     cluster.call(
-        EtcdMethods.ALARM,
+        Call.ALARM,
         AlarmRequest.newBuilder()
             .setAction(action)
             .setMemberID(MEMBER)
@@ -54,6 +54,6 @@ record Fence(RemoteCluster cluster) {
   }
 
   private Iterable<AlarmMember> alarms() throws IOException, InterruptedException {
-    return cluster.call(EtcdMethods.ALARM, AlarmRequest.getDefaultInstance()).getAlarmsList();
+    return cluster.call(Call.ALARM, AlarmRequest.getDefaultInstance()).getAlarmsList();
   }
 }

@@ -1,6 +1,5 @@
 package io.metastore.tools.migrate;
 
-import io.metastore.client.EtcdMethods;
 import io.metastore.client.RemoteCluster;
 import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.Event;
@@ -9,6 +8,7 @@ import io.metastore.core.message.LeaseStatus;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.LeaseTimeToLiveResponse;
 import io.metastore.core.message.MirrorPiece;
+import io.metastore.protocol.Call;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,10 +107,7 @@ public final class LeaseCopy {
 
   private static Set<Long> ids(RemoteCluster cluster) throws IOException, InterruptedException {
     Set<Long> ids = new TreeSet<>();
-    cluster
-        .call(EtcdMethods.LEASES, LeaseLeasesRequest.getDefaultInstance())
-        .getLeasesList()
-        .stream()
+    cluster.call(Call.LEASES, LeaseLeasesRequest.getDefaultInstance()).getLeasesList().stream()
         .map(LeaseStatus::getID)
         .forEach(ids::add);
     return ids;
@@ -126,7 +123,7 @@ public final class LeaseCopy {
     List<BackupLease> leases = new ArrayList<>();
     for (LeaseTimeToLiveResponse lease :
         source.callAll(
-            EtcdMethods.LEASE_TTL,
+            Call.LEASE_TTL,
             ids.stream()
                 .map(id -> LeaseTimeToLiveRequest.newBuilder().setID(id).build())
                 .toList())) {

@@ -3,7 +3,6 @@ package io.metastore.tools.migrate;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.client.ClusterException;
-import io.metastore.client.EtcdMethods;
 import io.metastore.client.RemoteCluster;
 import io.metastore.client.RemoteSnapshot;
 import io.metastore.core.message.AuthRoleListRequest;
@@ -14,6 +13,7 @@ import io.metastore.core.message.HashKVResponse;
 import io.metastore.core.message.MirrorCommand;
 import io.metastore.core.message.MirrorEnd;
 import io.metastore.core.message.MirrorPhase;
+import io.metastore.protocol.Call;
 import io.metastore.protocol.EtcdHash;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -250,14 +250,12 @@ public final class Migration implements AutoCloseable {
 
   private static AuthStatusResponse authStatus(RemoteCluster cluster)
       throws IOException, InterruptedException {
-    return cluster.call(EtcdMethods.AUTH_STATUS, AuthStatusRequest.getDefaultInstance());
+    return cluster.call(Call.AUTH_STATUS, AuthStatusRequest.getDefaultInstance());
   }
 
   private static boolean hasUsers(RemoteCluster cluster) throws IOException, InterruptedException {
-    return cluster.call(EtcdMethods.USERS, AuthUserListRequest.getDefaultInstance()).getUsersCount()
-            > 0
-        || cluster.call(EtcdMethods.ROLES, AuthRoleListRequest.getDefaultInstance()).getRolesCount()
-            > 0;
+    return cluster.call(Call.USERS, AuthUserListRequest.getDefaultInstance()).getUsersCount() > 0
+        || cluster.call(Call.ROLES, AuthRoleListRequest.getDefaultInstance()).getRolesCount() > 0;
   }
 
   /**

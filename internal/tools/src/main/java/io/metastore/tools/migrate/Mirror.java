@@ -1,12 +1,12 @@
 package io.metastore.tools.migrate;
 
-import io.metastore.client.EtcdMethods;
 import io.metastore.client.RemoteCluster;
 import io.metastore.core.message.MirrorCommand;
 import io.metastore.core.message.MirrorPhase;
 import io.metastore.core.message.MirrorPiece;
 import io.metastore.core.message.MirrorState;
 import io.metastore.core.message.MirrorStatus;
+import io.metastore.protocol.ToolCalls;
 import java.io.IOException;
 
 /**
@@ -46,14 +46,14 @@ public final class Mirror {
 
   /** Reads the state again. */
   void refresh() throws IOException, InterruptedException {
-    status = cluster.call(EtcdMethods.MIRROR_CHANGE, MirrorCommand.getDefaultInstance());
+    status = cluster.call(ToolCalls.MIRROR_CHANGE, MirrorCommand.getDefaultInstance());
   }
 
   /** Executes a command. After a lost response it is sent again, and executed once. */
   void change(MirrorCommand.Builder command) throws IOException, InterruptedException {
     long before = state().getCommands();
     status =
-        cluster.call(EtcdMethods.MIRROR_CHANGE, command.setSource(source).setAfter(before).build());
+        cluster.call(ToolCalls.MIRROR_CHANGE, command.setSource(source).setAfter(before).build());
     if (state().getCommands() != before + 1) {
       throw new MigrationException(
           "another migration into the same cluster is running; end one of them");

@@ -1,6 +1,5 @@
 package io.metastore.tools.operation;
 
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.metastore.api.ConnectOptions;
@@ -8,6 +7,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.client.RemoteMember;
 import io.metastore.core.message.UpgradeRequest;
 import io.metastore.core.message.UpgradeStatus;
+import io.metastore.protocol.Call;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -43,7 +43,7 @@ final class UpgradeClient {
    *
    * @throws IOException if no endpoint answers, or if one refuses the user
    */
-  UpgradeStatus call(MethodDescriptor<UpgradeRequest, UpgradeStatus> method) throws IOException {
+  UpgradeStatus call(Call<UpgradeRequest, UpgradeStatus> method) throws IOException {
     while (true) {
       URI endpoint = endpoints.getFirst();
       try (RemoteMember member = RemoteMember.open(endpoint, options)) {

@@ -1,7 +1,7 @@
 package io.metastore.tools.operation;
 
-import io.metastore.client.EtcdMethods;
 import io.metastore.core.message.UpgradeStatus;
+import io.metastore.protocol.Call;
 import io.metastore.protocol.UpgradeObstacle;
 import io.metastore.tools.context.AccessFlags;
 import io.metastore.tools.terminal.StandardStreams;
@@ -74,7 +74,7 @@ public final class UpgradeCommand implements Runnable {
       UpgradeClient client =
           new UpgradeClient(
               members.resolveNamed(streams).connection(streams), spec.commandLine().getErr());
-      UpgradeReport report = new UpgradeReport(client.call(EtcdMethods.UPGRADE_STATUS));
+      UpgradeReport report = new UpgradeReport(client.call(Call.UPGRADE_STATUS));
       if (json) {
         out.println(report.json());
       } else {
@@ -114,8 +114,8 @@ public final class UpgradeCommand implements Runnable {
           new UpgradeClient(
               members.resolveNamed(streams).connection(streams), spec.commandLine().getErr());
       // Without this check, a cluster of two releases might be raised to a version between them.
-      int before = unobstructed(client.call(EtcdMethods.UPGRADE_STATUS)).getVersion();
-      int after = unobstructed(client.call(EtcdMethods.UPGRADE_FINALIZE)).getVersion();
+      int before = unobstructed(client.call(Call.UPGRADE_STATUS)).getVersion();
+      int after = unobstructed(client.call(Call.UPGRADE_FINALIZE)).getVersion();
       out.println(
           after == before
               ? "The cluster version is " + after + " already."

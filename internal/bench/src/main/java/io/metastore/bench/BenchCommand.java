@@ -62,7 +62,7 @@ public final class BenchCommand extends CommandWithHelp {
         .registerConverter(long.class, count)
         .registerConverter(Long.class, count)
         .registerConverter(double.class, rate)
-        .registerConverter(Duration.class, new OptionValues.Time())
+        .registerConverter(Duration.class, OptionValues::duration)
         .registerConverter(Arrivals.class, new OptionValues.Choice<>(Arrivals.values()))
         .registerConverter(ListKind.class, new OptionValues.Choice<>(ListKind.values()))
         .registerConverter(HistoryShape.class, new OptionValues.Choice<>(HistoryShape.values()))

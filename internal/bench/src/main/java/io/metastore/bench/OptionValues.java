@@ -1,9 +1,8 @@
 package io.metastore.bench;
 
+import io.metastore.tools.context.DurationText;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -42,25 +41,11 @@ final class OptionValues {
     }
   }
 
-  /** Parser of durations as in Go's tools, with one unit: {@code 500ms}, {@code 2s}, {@code 1m}. */
-  static final class Time implements ITypeConverter<Duration> {
-    private static final Pattern FORM = Pattern.compile("(\\d{1,9})(ms|s|m|h)");
-
-    @Override
-    public Duration convert(String text) {
-      Matcher matcher = FORM.matcher(text);
-      if (!matcher.matches()) {
-        throw new TypeConversionException(
-            "'" + text + "' must be a duration such as 500ms, 10s, 2m or 1h");
-      }
-      long amount = Long.parseLong(matcher.group(1));
-      return switch (matcher.group(2)) {
-        case "ms" -> Duration.ofMillis(amount);
-        case "s" -> Duration.ofSeconds(amount);
-        case "m" -> Duration.ofMinutes(amount);
-        default -> Duration.ofHours(amount);
-      };
-    }
+  /** Parses a duration that is not negative. */
+  static Duration duration(String text) {
+    return DurationText.parse(text)
+        .filter(found -> !found.isNegative())
+        .orElseThrow(() -> new TypeConversionException("'" + text + "' " + DurationText.FORM));
   }
 
   /** Converter of one of some values, each named by its {@code toString}. */

@@ -23,6 +23,8 @@ final class BenchCommandTest {
           put --rate fast           | --rate         | 'fast' | must be a number per second
           put --rate NaN            | --rate         | 'NaN'  | above 0 and at most
           put --warmup 5            | --warmup       | '5'    | must be a duration such as 500ms, 10s
+          put --warmup -1s          | --warmup       | '-1s'  | must be a duration such as 500ms, 10s
+          put --duration 0m0s       | --duration     | '0'    | must be longer than 0s
           put --duration 0s         | --duration     | '0'    | must be longer than 0s
           put --endpoints nowhere   | --endpoints    | 'nowhere' | is not host:port
           put --endpoints a:0       | --endpoints    | 'a:0'  | has no port between 1 and 65535

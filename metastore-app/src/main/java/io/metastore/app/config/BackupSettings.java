@@ -13,8 +13,6 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Table of the settings for the backups that a server saves by itself. */
@@ -61,7 +59,7 @@ final class BackupSettings {
           BACKUPS,
           "duration",
           "168h",
-          duration(Duration.ZERO),
+          Parsers.duration(Duration.ZERO),
           "Length of the history in the archive; older files are removed.");
   static final Setting<Duration> ARCHIVE_INTERVAL =
       new Setting<>(
@@ -69,7 +67,7 @@ final class BackupSettings {
           BACKUPS,
           "duration",
           "1m",
-          duration(Duration.ofSeconds(1)),
+          Parsers.duration(Duration.ofSeconds(1)),
           "Longest time until a write is in the archive; at least 1s.");
   static final Setting<Duration> ARCHIVE_SNAPSHOT_INTERVAL =
       new Setting<>(
@@ -77,7 +75,7 @@ final class BackupSettings {
           BACKUPS,
           "duration",
           "24h",
-          duration(Duration.ofSeconds(1)),
+          Parsers.duration(Duration.ofSeconds(1)),
           "Time between two snapshots in the archive. A restore reads the log since the last one.");
 
   static final Setting<Boolean> ARCHIVE_RESTORE =
@@ -101,25 +99,7 @@ final class BackupSettings {
           ARCHIVE_SNAPSHOT_INTERVAL,
           ARCHIVE_RESTORE);
 
-  private static final Pattern DAYS = Pattern.compile("(\\d{1,5})([dw])");
-
   private BackupSettings() {}
-
-  /**
-   * Like the parser of Go's durations, but a duration may begin with days or weeks: {@code 7d},
-   * {@code 1d12h}.
-   */
-  private static Setting.Parser<Duration> duration(Duration min) {
-    return text -> {
-      Matcher days = DAYS.matcher(text.strip());
-      return Parsers.duration(min)
-          .parse(
-              days.lookingAt()
-                  ? days.replaceFirst(
-                      Long.parseLong(days.group(1)) * (days.group(2).equals("w") ? 168 : 24) + "h")
-                  : text);
-    };
-  }
 
   /** Returns a warning for each kind of backup that the settings mention, but do not turn on. */
   static List<String> warnings(Resolution found) {
@@ -185,7 +165,7 @@ final class BackupSettings {
   /** Parses an interval, such as {@code 6h}, or times of the day. */
   static UnaryOperator<BackupPlan> schedule(String text) throws Setting.Refusal {
     if (!text.contains(":")) {
-      Duration interval = duration(Duration.ofSeconds(1)).parse(text);
+      Duration interval = Parsers.duration(Duration.ofSeconds(1)).parse(text);
       return plan -> plan.every(interval);
     }
     try {

@@ -2,10 +2,10 @@ package io.metastore.app.config;
 
 import static java.util.Map.entry;
 
-import io.metastore.app.config.value.GoDuration;
 import io.metastore.app.config.value.GoNumber;
 import io.metastore.app.config.value.Setting;
 import io.metastore.app.config.value.Setting.Refusal;
+import io.metastore.tools.context.DurationText;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
@@ -95,15 +95,9 @@ final class Substitutes {
   }
 
   private static Rule shorter(Duration min, String substitute) {
-    return text -> {
-      try {
-        return Optional.of(GoDuration.parse(text.strip()))
+    return text ->
+        DurationText.parse(text.strip())
             .filter(found -> found.compareTo(min) < 0)
             .map(found -> substitute);
-      } catch (Refusal e) {
-        // The parser of the setting refuses it too.
-        return Optional.empty();
-      }
-    };
   }
 }

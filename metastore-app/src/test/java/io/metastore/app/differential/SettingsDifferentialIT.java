@@ -7,14 +7,13 @@ import io.metastore.app.Sizes;
 import io.metastore.app.cli.ServeArguments;
 import io.metastore.app.config.ConfigException;
 import io.metastore.app.config.ServerConfig;
-import io.metastore.app.config.value.GoDuration;
 import io.metastore.app.config.value.LogLevel;
-import io.metastore.app.config.value.Setting.Refusal;
 import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.testkit.Etcd;
 import io.metastore.testkit.Installed;
 import io.metastore.testkit.network.FreePorts;
 import io.metastore.testkit.storage.Seed;
+import io.metastore.tools.context.DurationText;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -147,7 +146,7 @@ final class SettingsDifferentialIT {
       }
     }
 
-    List<String> differences(Map<String, String> logged) throws Refusal {
+    List<String> differences(Map<String, String> logged) {
       if (!refusal.isEmpty()) {
         return List.of(refusal);
       }
@@ -165,9 +164,9 @@ final class SettingsDifferentialIT {
     }
   }
 
-  private static boolean isSame(Object ours, String logged) throws Refusal {
+  private static boolean isSame(Object ours, String logged) {
     return ours instanceof Duration duration
-        ? duration.equals(GoDuration.parse(logged))
+        ? duration.equals(DurationText.parse(logged).orElseThrow())
         : ours.toString().equals(logged);
   }
 

@@ -1,6 +1,7 @@
 package io.metastore.app.config.value;
 
 import io.metastore.app.config.value.Setting.Refusal;
+import io.metastore.tools.context.DurationText;
 import java.time.Duration;
 
 /**
@@ -19,6 +20,9 @@ public record CompactionRetention(Duration period, long revisions) {
 
   /** Longest period whose nanoseconds fit into 64 bits, as in Go. */
   private static final long HOURS_MAX = 2_562_047;
+
+  private static final String FORMS =
+      "must be a number of hours or a duration such as 30m or 1h30m, or 0 for no compaction";
 
   public static CompactionRetention parse(CompactionMode mode, String text) throws Refusal {
     return switch (mode) {
@@ -49,16 +53,9 @@ public record CompactionRetention(Duration period, long revisions) {
   }
 
   private static Duration duration(String text) throws Refusal {
-    try {
-      Duration duration = GoDuration.parse(text);
-      if (!duration.isNegative()) {
-        return duration;
-      }
-    } catch (Refusal e) {
-      // Falls through to a refusal that names the other forms too.
-    }
-    throw new Refusal(
-        "must be a number of hours or a duration such as 30m or 1h30m, or 0 for no compaction");
+    return DurationText.parse(text)
+        .filter(found -> !found.isNegative())
+        .orElseThrow(() -> new Refusal(FORMS));
   }
 
   private static long whole(String text, long max) throws Refusal {

@@ -2,6 +2,7 @@ package io.metastore.app.config.value;
 
 import io.metastore.app.config.value.Setting.Parser;
 import io.metastore.app.config.value.Setting.Refusal;
+import io.metastore.tools.context.DurationText;
 import java.math.BigInteger;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -116,10 +117,11 @@ public final class Parsers {
     return text -> Duration.ofMillis(whole(text, min, max, " of milliseconds"));
   }
 
-  /** Returns a parser of a duration in Go's format, such as {@code 1h30m}, with a minimum. */
+  /** Returns a parser of a duration, such as {@code 1h30m}, with a minimum. */
   public static Parser<Duration> duration(Duration min) {
     return text -> {
-      Duration found = GoDuration.parse(text.strip());
+      Duration found =
+          DurationText.parse(text.strip()).orElseThrow(() -> new Refusal(DurationText.FORM));
       if (found.compareTo(min) < 0) {
         throw new Refusal("must be at least " + min.toMillis() + "ms");
       }

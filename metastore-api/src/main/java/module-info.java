@@ -53,6 +53,11 @@ module io.metastore.api {
       io.metastore.raft,
       io.metastore.spring;
   exports io.metastore.api.provider;
+  exports io.metastore.api.setting to
+      io.metastore.app,
+      io.metastore.embedded,
+      io.metastore.spring,
+      io.metastore.vertx;
   exports io.metastore.api.storage;
 
   uses io.metastore.api.EmbeddedProvider;

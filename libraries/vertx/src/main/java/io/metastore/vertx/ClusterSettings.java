@@ -6,6 +6,7 @@ import io.metastore.api.Metastore;
 import io.metastore.api.RemoteSetup;
 import io.metastore.api.TlsSource;
 import io.metastore.api.backup.BackupPlan;
+import io.metastore.api.setting.StoreSetting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -36,6 +37,7 @@ final class ClusterSettings {
   static final Duration TTL = Duration.ofSeconds(10);
   static final Duration JOIN_TIMEOUT = Duration.ofMinutes(2);
 
+  private static final System.Logger LOG = System.getLogger(ClusterSettings.class.getName());
   private static final String PREFIX = "vertx.metastore.";
   private static final String RESOURCE = "vertx-metastore.properties";
   private static final List<String> REMOTE = List.of("endpoints", "username", "password");
@@ -43,34 +45,14 @@ final class ClusterSettings {
       List.of("name", "members", "join", "peer-url", "token");
   private static final String AUTO = "auto-cluster.";
   private static final List<String> AUTOMATIC =
-      Stream.of(
-              "enabled",
-              "token",
-              "addresses",
-              "founders",
-              "voters",
-              "min-voters",
-              "replace-after-seconds",
-              "peer-url",
-              "listen-address",
-              "recovery-code",
-              "join-only",
-              "zone",
-              "node")
-          .map(AUTO::concat)
-          .toList();
+      names(
+          AUTO,
+          StoreSetting.AUTO_CLUSTER,
+          List.of("enabled", "token", "addresses", "peer-url", "listen-address"));
   private static final List<String> ARCHIVE =
-      Stream.of(
-              "target",
-              "every-seconds",
-              "daily-at",
-              "log-interval-seconds",
-              "retention-seconds",
-              "restore-lost-cluster")
-          .map("archive."::concat)
-          .toList();
+      names("archive.", StoreSetting.ARCHIVE, List.of("target", "restore-lost-cluster"));
   private static final List<String> SNAPSHOTS =
-      Stream.of("target", "every-seconds", "daily-at", "keep").map("snapshots."::concat).toList();
+      names("snapshots.", StoreSetting.SNAPSHOTS, List.of("target"));
   private static final String FINALIZE = "finalize-upgrades-after-seconds";
   private static final List<String> EMBEDDED =
       Stream.of(List.of("directory", "storage", "history-seconds", FINALIZE), ARCHIVE, SNAPSHOTS)
@@ -101,7 +83,7 @@ final class ClusterSettings {
       }
     }
     boolean namesAddresses = values.containsKey(AUTO + "addresses");
-    BackupValues.warnOfEmptyTargets(PREFIX, values);
+    warnOfEmptyTargets();
     values.values().removeIf(String::isEmpty);
     if (!bool(AUTO + "enabled", true)) {
       AUTOMATIC.forEach(values::remove);
@@ -113,6 +95,27 @@ final class ClusterSettings {
     } else if (!namesAddresses && !hasAny(REMOTE) && !hasAny(MEMBER)) {
       Stream.of(sources).forEach(source -> source.forEach(ClusterSettings::refuseStrayAddresses));
       System.getenv().forEach(ClusterSettings::refuseStrayAddresses);
+    }
+  }
+
+  private static <T> List<String> names(
+      String group, List<StoreSetting<T>> shared, List<String> own) {
+    return Stream.concat(own.stream(), shared.stream().map(ClusterSettings::name))
+        .map(group::concat)
+        .toList();
+  }
+
+  private static String name(StoreSetting<?> setting) {
+    return setting.name() + (setting.isDuration() ? "-seconds" : "");
+  }
+
+  /** An empty value unsets, but it is also what a template leaves of a missing variable. */
+  private void warnOfEmptyTargets() {
+    for (String target : List.of("archive.target", "snapshots.target")) {
+      if ("".equals(values.get(target))) {
+        LOG.log(
+            System.Logger.Level.WARNING, "{0} is empty, so these backups are off", PREFIX + target);
+      }
     }
   }
 
@@ -234,36 +237,22 @@ final class ClusterSettings {
       setup = setup.withTls(mutualTls());
     }
     if (hasAny(ARCHIVE)) {
-      setup = setup.backingUp(archive());
+      BackupPlan plan = plan("archive.", BackupPlan::archive, StoreSetting.ARCHIVE);
+      boolean restores = bool("archive.restore-lost-cluster", false);
+      setup = setup.backingUp(restores ? plan.restoringLostCluster() : plan);
     }
     if (hasAny(SNAPSHOTS)) {
-      BackupPlan plan = plan("snapshots.", BackupPlan::snapshots);
-      setup =
-          setup.backingUp(
-              with(plan, "snapshots.keep", (old, text) -> old.keeping(Integer.parseInt(text))));
+      setup = setup.backingUp(plan("snapshots.", BackupPlan::snapshots, StoreSetting.SNAPSHOTS));
     }
     return values.containsKey(FINALIZE) ? setup.finalizingUpgradesAfter(seconds(FINALIZE)) : setup;
   }
 
-  private BackupPlan archive() {
-    BackupPlan plan = plan("archive.", BackupPlan::archive);
-    plan = plan.withLogInterval(seconds("archive.log-interval-seconds", plan.logInterval()));
-    plan =
-        with(
-            plan,
-            "archive.retention-seconds",
-            (old, text) -> old.keepingFor(Duration.ofSeconds(Integer.parseInt(text))));
-    return bool("archive.restore-lost-cluster", false) ? plan.restoringLostCluster() : plan;
-  }
-
-  private BackupPlan plan(String group, Function<URI, BackupPlan> kind) {
-    BackupPlan plan = kind.apply(parsed(group + "target", BackupPlan::parseTarget));
+  private BackupPlan plan(
+      String group, Function<URI, BackupPlan> kind, List<StoreSetting<BackupPlan>> settings) {
     if (values.containsKey(group + "every-seconds")) {
       refuseBeside(group + "every-seconds", List.of(group + "daily-at"));
-      return plan.every(seconds(group + "every-seconds"));
     }
-    return with(
-        plan, group + "daily-at", (old, text) -> old.dailyAt(BackupValues.timesOfDay(text)));
+    return withAll(kind.apply(parsed(group + "target", BackupPlan::parseTarget)), group, settings);
   }
 
   AutoCluster automatic() {
@@ -273,17 +262,23 @@ final class ClusterSettings {
     }
     AutoCluster made =
         parsed(AUTO + "addresses", text -> AutoCluster.of(token, List.of(text.split(",", -1))));
-    made = with(made, AUTO + "founders", (old, text) -> old.withFounders(Integer.parseInt(text)));
-    made = with(made, AUTO + "voters", (old, text) -> old.withVoters(Integer.parseInt(text)));
-    made = with(made, AUTO + "min-voters", (old, n) -> old.withMinVoters(Integer.parseInt(n)));
-    made = with(made, AUTO + "recovery-code", AutoCluster::withRecoveryCode);
     made = with(made, AUTO + "peer-url", (old, text) -> old.withPeerUrl(URI.create(text)));
     made = with(made, AUTO + "listen-address", (old, text) -> old.withPeerListen(address(text)));
-    made = with(made, AUTO + "zone", AutoCluster::withZone);
-    made = with(made, AUTO + "node", AutoCluster::withNode);
-    return made.withStartTimeout(joinTimeout())
-        .withJoinOnly(bool(AUTO + "join-only", false))
-        .withReplaceAfter(seconds(AUTO + "replace-after-seconds", made.replaceAfter()));
+    return withAll(made.withStartTimeout(joinTimeout()), AUTO, StoreSetting.AUTO_CLUSTER);
+  }
+
+  private <T> T withAll(T plain, String group, List<StoreSetting<T>> settings) {
+    T made = plain;
+    for (StoreSetting<T> setting : settings) {
+      Function<String, String> meant =
+          text -> setting.isDuration() ? "PT" + Integer.parseInt(text) + "S" : text;
+      made =
+          with(
+              made,
+              group + name(setting),
+              (old, text) -> setting.setter().apply(old, meant.apply(text)));
+    }
+    return made;
   }
 
   private <T> T with(T made, String name, BiFunction<T, String, T> set) {

@@ -107,7 +107,7 @@ final class ClusterSettingsTest {
   @Test
   void anEmptyTargetOfBackupsGetsAWarning() throws IOException {
     List<String> warnings = new ArrayList<>();
-    Logger log = Logger.getLogger(BackupValues.class.getName());
+    Logger log = Logger.getLogger(ClusterSettings.class.getName());
     log.setFilter(line -> warnings.add(new SimpleFormatter().formatMessage(line)));
     try {
       assertEquals(List.of(), read("vertx.metastore.archive.target=").embedded().backups());
@@ -116,5 +116,33 @@ final class ClusterSettingsTest {
     }
     assertEquals(
         List.of("vertx.metastore.archive.target is empty, so these backups are off"), warnings);
+  }
+
+  @Test
+  void numbersDurationsAndCodesReachTheCluster() throws IOException {
+    String text =
+        "A.token=t;A.addresses=a:1;A.founders=+2;A.voters=5 ;A.replace-after-seconds=90;"
+            + "A.recovery-code=r0123456789abcdef";
+    AutoCluster cluster = read(text).automatic();
+    assertEquals(2, cluster.founders());
+    assertEquals(5, cluster.voters());
+    assertEquals(Duration.ofSeconds(90), cluster.replaceAfter());
+    assertEquals(Optional.of("r0123456789abcdef"), cluster.recoveryCode());
+  }
+
+  @Test
+  void onlyTheRetentionMayBeZero() throws IOException {
+    String archive = "vertx.metastore.archive.target=b;vertx.metastore.archive.";
+    assertEquals(
+        Duration.ZERO,
+        read(archive + "retention-seconds=0").embedded().backups().getFirst().retention());
+    for (String bad :
+        List.of(
+            "every-seconds=0",
+            "log-interval-seconds=0",
+            "retention-seconds=-1",
+            "every-seconds=1h5")) {
+      assertThrows(IllegalArgumentException.class, read(archive + bad)::embedded, bad);
+    }
   }
 }

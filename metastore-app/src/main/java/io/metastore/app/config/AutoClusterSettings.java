@@ -5,6 +5,7 @@ import static io.metastore.app.config.value.Setting.Group.CLUSTER;
 import io.metastore.api.AutoCluster;
 import io.metastore.api.net.HostPort;
 import io.metastore.api.net.Urls;
+import io.metastore.api.setting.StoreSetting;
 import io.metastore.app.config.value.Parsers;
 import io.metastore.app.config.value.Setting;
 import java.net.InetSocketAddress;
@@ -25,22 +26,6 @@ final class AutoClusterSettings {
           Parsers.text(),
           "Where to look for the other instances of a cluster that looks after its own members,"
               + " instead of --initial-cluster. A name may have several addresses.");
-  private static final Setting<Integer> FOUNDERS =
-      new Setting<>(
-          "auto-cluster-founders",
-          CLUSTER,
-          "count",
-          "3",
-          Parsers.number(1, 100),
-          "Number of new instances that must meet to found a cluster.");
-  private static final Setting<Integer> VOTERS =
-      new Setting<>(
-          "auto-cluster-voters",
-          CLUSTER,
-          "3|5",
-          "3",
-          Parsers.number(3, 5),
-          "Number of instances that vote.");
   static final Setting<Integer> MIN_VOTERS =
       new Setting<>(
           "auto-cluster-min-voters",
@@ -49,22 +34,6 @@ final class AutoClusterSettings {
           "",
           Parsers.number(1, 5),
           "Number of voters below which the cluster never shrinks. With 3, it needs two running voters.");
-  private static final Setting<Duration> REPLACE_AFTER =
-      new Setting<>(
-          "auto-cluster-replace-after",
-          CLUSTER,
-          "duration",
-          "15s",
-          Parsers.duration(Duration.ofMillis(100)),
-          "Time after which a silent instance loses its place.");
-  private static final Setting<String> RECOVERY_CODE =
-      new Setting<>(
-          "auto-cluster-recovery-code",
-          CLUSTER,
-          "code",
-          "",
-          Parsers.text(),
-          "Code from the log that recovers a cluster whose majority is lost for good.");
 
   static final Setting<Boolean> JOIN_ONLY =
       new Setting<>(
@@ -74,34 +43,54 @@ final class AutoClusterSettings {
           "false",
           Parsers.bool(),
           "Never found an empty cluster: wait for a cluster to join, or for --archive-restore.");
-  private static final Setting<String> ZONE =
-      new Setting<>(
-          "auto-cluster-zone",
-          CLUSTER,
-          "name",
-          "",
-          String::strip,
-          "Zone in which this instance runs. Free votes are spread over the zones.");
-  private static final Setting<String> NODE =
-      new Setting<>(
-          "auto-cluster-node",
-          CLUSTER,
-          "name",
-          "",
-          String::strip,
-          "Machine on which this instance runs. Free votes are spread over the zones, and then over the machines.");
 
   static final List<Setting<?>> ALL =
       List.of(
           ADDRESSES,
-          FOUNDERS,
-          VOTERS,
+          new Setting<>(
+              "auto-cluster-founders",
+              CLUSTER,
+              "count",
+              "3",
+              Parsers.number(1, 100),
+              "Number of new instances that must meet to found a cluster."),
+          new Setting<>(
+              "auto-cluster-voters",
+              CLUSTER,
+              "3|5",
+              "3",
+              Parsers.number(3, 5),
+              "Number of instances that vote."),
           MIN_VOTERS,
-          REPLACE_AFTER,
-          RECOVERY_CODE,
+          new Setting<>(
+              "auto-cluster-replace-after",
+              CLUSTER,
+              "duration",
+              "15s",
+              Parsers.duration(Duration.ofMillis(100)),
+              "Time after which a silent instance loses its place."),
+          new Setting<>(
+              "auto-cluster-recovery-code",
+              CLUSTER,
+              "code",
+              "",
+              Parsers.text(),
+              "Code from the log that recovers a cluster whose majority is lost for good."),
           JOIN_ONLY,
-          ZONE,
-          NODE);
+          new Setting<>(
+              "auto-cluster-zone",
+              CLUSTER,
+              "name",
+              "",
+              String::strip,
+              "Zone in which this instance runs. Free votes are spread over the zones."),
+          new Setting<>(
+              "auto-cluster-node",
+              CLUSTER,
+              "name",
+              "",
+              String::strip,
+              "Machine on which this instance runs. Free votes are spread over the zones, and then over the machines."));
 
   private AutoClusterSettings() {}
 
@@ -130,18 +119,13 @@ final class AutoClusterSettings {
           .refuse("needs a --initial-cluster-token that only this cluster has");
     }
     AutoCluster cluster =
-        checked(found, ADDRESSES, text -> AutoCluster.of(token, List.of(text.split(",", -1))))
-            .withFounders(found.get(FOUNDERS))
-            .withJoinOnly(found.get(JOIN_ONLY))
-            .withZone(found.get(ZONE))
-            .withNode(found.get(NODE))
-            .withReplaceAfter(found.get(REPLACE_AFTER));
-    cluster = checked(found, VOTERS, cluster::withVoters);
-    if (found.present(MIN_VOTERS)) {
-      cluster = cluster.withMinVoters(found.get(MIN_VOTERS));
-    }
-    if (found.present(RECOVERY_CODE)) {
-      cluster = checked(found, RECOVERY_CODE, cluster::withRecoveryCode);
+        checked(found, ADDRESSES, text -> AutoCluster.of(token, List.of(text.split(",", -1))));
+    for (StoreSetting<AutoCluster> setting : StoreSetting.AUTO_CLUSTER) {
+      Setting<?> flag = Settings.named("auto-cluster-" + setting.name()).orElseThrow();
+      if (found.present(flag)) {
+        AutoCluster before = cluster;
+        cluster = checked(found, flag, value -> setting.setter().apply(before, value.toString()));
+      }
     }
     return Optional.of(withPeerAddress(cluster, found, peers));
   }

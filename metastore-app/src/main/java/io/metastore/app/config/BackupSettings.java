@@ -3,13 +3,13 @@ package io.metastore.app.config;
 import static io.metastore.app.config.value.Setting.Group.BACKUPS;
 
 import io.metastore.api.backup.BackupPlan;
+import io.metastore.api.setting.StoreSetting;
 import io.metastore.app.config.value.Parsers;
 import io.metastore.app.config.value.Setting;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -169,13 +169,9 @@ final class BackupSettings {
       return plan -> plan.every(interval);
     }
     try {
-      List<LocalTime> times =
-          Stream.of(text.split(",", -1))
-              .map(String::strip)
-              .map(time -> LocalTime.parse(time.replaceFirst("^\\d:", "0$0")))
-              .toList();
+      List<LocalTime> times = StoreSetting.timesOfDay(text);
       return plan -> plan.dailyAt(times);
-    } catch (DateTimeParseException e) {
+    } catch (IllegalArgumentException e) {
       throw new Setting.Refusal("must be an interval such as 6h, or times such as 02:30,14:30");
     }
   }

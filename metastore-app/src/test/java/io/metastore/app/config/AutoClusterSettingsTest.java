@@ -8,6 +8,7 @@ import io.metastore.api.AutoCluster;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -138,5 +139,17 @@ final class AutoClusterSettingsTest {
             .orElseThrow();
     assertEquals(Optional.of(URI.create("http://10.0.0.1:2")), placed.peerUrl());
     assertEquals(1, placed.peerListen().orElseThrow().getPort());
+  }
+
+  @Test
+  void numbersDurationsAndCodesReachTheCluster() throws Exception {
+    String flags =
+        "auto-cluster-founders=0x2 auto-cluster-voters=5 auto-cluster-replace-after=1m30s"
+            + " auto-cluster-recovery-code=r0123456789abcdef";
+    AutoCluster cluster = parse(ON + flags).membership().automatic().orElseThrow();
+    assertEquals(2, cluster.founders());
+    assertEquals(5, cluster.voters());
+    assertEquals(Duration.ofSeconds(90), cluster.replaceAfter());
+    assertEquals(Optional.of("r0123456789abcdef"), cluster.recoveryCode());
   }
 }

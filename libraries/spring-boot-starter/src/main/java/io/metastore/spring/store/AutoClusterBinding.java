@@ -2,15 +2,14 @@ package io.metastore.spring.store;
 
 import io.metastore.api.AutoCluster;
 import io.metastore.api.EmbeddedSetup;
+import io.metastore.api.setting.StoreSetting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -29,12 +28,6 @@ record AutoClusterBinding(
       Pattern.compile(
           "(spring)?[metasor]{8,10}(embedded)?a[uto]{2,4}[cluster]{6,8}(?!.*port).*|autoclusteraddresses");
 
-  private static final AutoClusterBinding UNSET =
-      new AutoClusterBinding(
-          new AutoClusterProperties(null, List.of(), null, null, null, null),
-          new AutoVoterProperties(null, null),
-          new AutoInstanceProperties(null, null, null, null, null, null, null));
-
   /**
    * Reads the settings; empty if there are none, or if they are turned off.
    *
@@ -48,7 +41,7 @@ record AutoClusterBinding(
             StrictBinding.bind(environment, AutoVoterProperties.class),
             StrictBinding.bind(environment, AutoInstanceProperties.class));
     MetastoreProperties.Embedded embedded = others.embedded();
-    if (read.equals(UNSET)) {
+    if (read.group().values().isEmpty()) {
       if (embedded != null && embedded.cluster() == null && !isMeantToRunAlone(environment)) {
         environment.getPropertySources().forEach(AutoClusterBinding::refuseStrayAddresses);
       }
@@ -135,19 +128,19 @@ record AutoClusterBinding(
     if (token == null || shared.addresses().isEmpty()) {
       throw StoreOpener.missing(GROUP + (token == null ? ".token" : ".addresses"), GROUP + ".*");
     }
-    AutoCluster made = checked("addresses", shared.addresses(), all -> AutoCluster.of(token, all));
-    made = with(made, "founders", shared.founders(), made::withFounders);
-    made = with(made, "voters", votes.voters(), made::withVoters);
-    made = with(made, "min-voters", votes.minVoters(), made::withMinVoters);
-    made = with(made, "recovery-code", own.recoveryCode(), made::withRecoveryCode);
-    made = with(made, "join-only", shared.joinOnly(), made::withJoinOnly);
-    made = with(made, "zone", own.zone(), made::withZone);
-    made = with(made, "node", own.node(), made::withNode);
-    made = withTime(made, "replace-after", shared.replaceAfter(), made::withReplaceAfter);
-    made = withTime(made, "start-timeout", own.startTimeout(), made::withStartTimeout);
+    PropertyGroup group = group();
+    AutoCluster made =
+        group.checked("addresses", shared.addresses(), all -> AutoCluster.of(token, all));
+    made = group.applyTo(made, StoreSetting.AUTO_CLUSTER);
+    if (own.startTimeout() != null) {
+      made =
+          made.withStartTimeout(
+              PropertyValue.atLeast(
+                  GROUP + ".start-timeout", own.startTimeout(), Duration.ofSeconds(1)));
+    }
     if (own.peerUrl() != null) {
       var url = new PropertyValue(GROUP + ".peer-url", own.peerUrl());
-      made = checked("peer-url", url.url(), made::withPeerUrl);
+      made = group.checked("peer-url", url.url(), made::withPeerUrl);
     }
     return own.listenAddress() == null
         ? made
@@ -155,27 +148,7 @@ record AutoClusterBinding(
             new PropertyValue(GROUP + ".listen-address", own.listenAddress()).address());
   }
 
-  private static AutoCluster withTime(
-      AutoCluster made, String name, @Nullable Duration time, Function<Duration, AutoCluster> set) {
-    return time == null
-        ? made
-        : checked(
-            name, PropertyValue.atLeast(GROUP + "." + name, time, Duration.ofSeconds(1)), set);
-  }
-
-  private static <T> AutoCluster with(
-      AutoCluster made, String name, @Nullable T value, Function<T, AutoCluster> set) {
-    return value == null ? made : checked(name, value, set);
-  }
-
-  private static <T> AutoCluster checked(String name, T value, Function<T, AutoCluster> set) {
-    try {
-      return set.apply(value);
-    } catch (IllegalArgumentException e) {
-      // The message begins with the name that the setting has in Java.
-      String problem = String.valueOf(e.getMessage()).replaceFirst("^\\w+:? ", "");
-      throw new SetupException(
-          GROUP + "." + name + ": " + StrictBinding.shown(problem) + ".", "Correct the value.");
-    }
+  private PropertyGroup group() {
+    return PropertyGroup.of(GROUP + ".", shared, votes, own);
   }
 }

@@ -2,14 +2,12 @@ package io.metastore.spring.store;
 
 import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.backup.BackupPlan;
+import io.metastore.api.setting.StoreSetting;
 import io.metastore.spring.store.OperationProperties.Archive;
-import io.metastore.spring.store.OperationProperties.Snapshots;
 import java.net.URI;
 import java.time.Duration;
-import java.time.LocalTime;
-import java.time.format.DateTimeParseException;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -39,73 +37,33 @@ final class OperationSettings {
     if (archive != null) {
       boolean restores =
           archive.restoreLostCluster() && !AutoClusterBinding.isTurnedOff(environment);
-      setup = setup.backingUp(restores ? plan(archive).restoringLostCluster() : plan(archive));
+      BackupPlan plan =
+          plan(PropertyGroup.of(ARCHIVE, archive), BackupPlan::archive, StoreSetting.ARCHIVE);
+      setup = setup.backingUp(restores ? plan.restoringLostCluster() : plan);
     }
     if (read.snapshots() != null) {
-      setup = setup.backingUp(plan(read.snapshots()));
+      PropertyGroup group = PropertyGroup.of(SNAPSHOTS, read.snapshots());
+      setup = setup.backingUp(plan(group, BackupPlan::snapshots, StoreSetting.SNAPSHOTS));
     }
     Duration after = read.finalizeUpgradesAfter();
     return after == null
         ? setup
-        : setup.finalizingUpgradesAfter(time("metastore.embedded.finalize-upgrades-after", after));
+        : setup.finalizingUpgradesAfter(
+            PropertyValue.atLeast(
+                "metastore.embedded.finalize-upgrades-after", after, Duration.ofSeconds(1)));
   }
 
-  private static BackupPlan plan(Archive archive) {
-    BackupPlan plan = BackupPlan.archive(target(ARCHIVE, archive.target()));
-    if (archive.logInterval() != null) {
-      plan = plan.withLogInterval(time(ARCHIVE + "log-interval", archive.logInterval()));
+  private static BackupPlan plan(
+      PropertyGroup group,
+      Function<URI, BackupPlan> kind,
+      List<StoreSetting<BackupPlan>> settings) {
+    if (!(group.values().get("target") instanceof String target)) {
+      throw StoreOpener.missing(group.prefix() + "target", group.prefix() + "*");
     }
-    Duration retention = archive.retention();
-    if (retention != null) {
-      plan =
-          plan.keepingFor(retention.isZero() ? retention : time(ARCHIVE + "retention", retention));
+    if (group.values().keySet().containsAll(List.of("every", "daily-at"))) {
+      throw EmbeddedSettings.both(group.prefix() + "every", group.prefix() + "daily-at");
     }
-    return scheduled(plan, ARCHIVE, archive.every(), archive.dailyAt());
-  }
-
-  private static BackupPlan plan(Snapshots snapshots) {
-    BackupPlan plan = BackupPlan.snapshots(target(SNAPSHOTS, snapshots.target()));
-    Integer keep = snapshots.keep();
-    if (keep != null && keep < 1) {
-      throw new PropertyValue(SNAPSHOTS + "keep", keep.toString())
-          .refused("is not positive", "Keep at least one snapshot.");
-    }
-    return scheduled(
-        keep == null ? plan : plan.keeping(keep),
-        SNAPSHOTS,
-        snapshots.every(),
-        snapshots.dailyAt());
-  }
-
-  private static BackupPlan scheduled(
-      BackupPlan plan, String group, @Nullable Duration every, List<String> times) {
-    if (times.isEmpty()) {
-      return every == null ? plan : plan.every(time(group + "every", every));
-    }
-    if (every != null) {
-      throw EmbeddedSettings.both(group + "every", group + "daily-at");
-    }
-    try {
-      return plan.dailyAt(
-          times.stream().map(time -> LocalTime.parse(time.replaceFirst("^\\d:", "0$0"))).toList());
-    } catch (DateTimeParseException e) {
-      throw new PropertyValue(group + "daily-at", e.getParsedString())
-          .refused("is not a time of the day", "Write it as 03:00, and in YAML with quotes.");
-    }
-  }
-
-  private static URI target(String group, @Nullable String text) {
-    if (text == null) {
-      throw StoreOpener.missing(group + "target", group + "*");
-    }
-    try {
-      return BackupPlan.parseTarget(text);
-    } catch (IllegalArgumentException e) {
-      throw new SetupException(group + "target: " + e.getMessage() + ".", "Correct the value.");
-    }
-  }
-
-  private static Duration time(String property, Duration value) {
-    return PropertyValue.atLeast(property, value, Duration.ofSeconds(1));
+    return group.applyTo(
+        kind.apply(group.checked("target", target, BackupPlan::parseTarget)), settings);
   }
 }

@@ -128,6 +128,8 @@ final class BadPropertiesTest {
           AUTO;A.addresses=127.0.0.1 | metastore.auto-cluster.addresses: "127.0.0.1" is not of the form host:port
           AUTO;A.voters=4 | metastore.auto-cluster.voters: must be 3 or 5
           AUTO;A.replace-after=15 | metastore.auto-cluster.replace-after: '15ms' is too short
+          AUTO;A.replace-after=0 | metastore.auto-cluster.replace-after: must be
+          AUTO;A.start-timeout=15 | metastore.auto-cluster.start-timeout: '15ms' is too short
           AUTO;A.recovery-code=true | metastore.auto-cluster.recovery-code: "true" is not
           """)
   void errorNamesThePropertyAndNoPassword(String properties, String expected) {
@@ -290,5 +292,16 @@ final class BadPropertiesTest {
             "management.health.metastore.enabled")) {
       assertTrue(json.contains(text), text);
     }
+  }
+
+  @Test
+  void numbersDurationsAndCodesReachTheCluster() {
+    String text = "AUTO;A.founders=0x2;A.voters=5;A.replace-after=90000";
+    AutoCluster cluster =
+        automatic(text, "METASTORE_AUTOCLUSTER_RECOVERYCODE", "r0123456789abcdef").orElseThrow();
+    assertEquals(2, cluster.founders());
+    assertEquals(5, cluster.voters());
+    assertEquals(Duration.ofSeconds(90), cluster.replaceAfter());
+    assertEquals(Optional.of("r0123456789abcdef"), cluster.recoveryCode());
   }
 }

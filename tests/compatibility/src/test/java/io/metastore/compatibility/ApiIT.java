@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,25 @@ final class ApiIT {
   @Tag("examples")
   void everySignatureOfAnOlderReleaseIsKept(Release release) throws IOException {
     assertSignaturesAreKept(release);
+  }
+
+  /** No program needs these packages, but whatever a release exports must stay for good. */
+  @Test
+  void theWiringOfAMemberDoesNotGrow() throws IOException {
+    Set<String> added = new TreeSet<>();
+    for (String jar : List.of("metastore-core.jar", "metastore-raft.jar")) {
+      added.addAll(ApiStubs.declarations(present.resolve(jar)));
+      added.removeAll(ApiStubs.declarations(Path.of("releases/0.5.0/api", jar)));
+    }
+    List<String> known = Release.lines(Path.of("wiring.txt"));
+    assertEquals(
+        List.of(),
+        added.stream().filter(line -> !known.contains(line)).toList(),
+        "new in an exported package of core or raft; ADR 76 shows other ways");
+    assertEquals(
+        List.of(),
+        known.stream().filter(line -> !added.contains(line)).toList(),
+        "no longer exported; remove from wiring.txt");
   }
 
   private static void assertSignaturesAreKept(Release release) throws IOException {

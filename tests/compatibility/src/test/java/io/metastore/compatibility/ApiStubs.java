@@ -1,5 +1,6 @@
 package io.metastore.compatibility;
 
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
@@ -12,11 +13,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
+import javassist.bytecode.ClassFile;
+import javassist.bytecode.Descriptor;
+import javassist.bytecode.MethodInfo;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
@@ -46,6 +52,23 @@ final class ApiStubs {
 
   static ModuleDescriptor descriptor(Path jar) {
     return ModuleFinder.of(jar).findAll().iterator().next().descriptor();
+  }
+
+  /** Returns a line for each type, field, constructor and method in a jar of stubs. */
+  static SortedSet<String> declarations(Path stubs) throws IOException {
+    SortedSet<String> lines = new TreeSet<>();
+    try (ZipFile zip = new ZipFile(stubs.toFile())) {
+      for (ZipEntry entry : zip.stream().toList()) {
+        ClassFile type = new ClassFile(new DataInputStream(zip.getInputStream(entry)));
+        String name = type.getName();
+        lines.add(name);
+        type.getFields().forEach(field -> lines.add(name + "." + field.getName()));
+        for (MethodInfo method : type.getMethods()) {
+          lines.add(name + "." + method.getName() + Descriptor.toString(method.getDescriptor()));
+        }
+      }
+    }
+    return lines;
   }
 
   private static void write(Path jar, Path stubs) throws IOException {

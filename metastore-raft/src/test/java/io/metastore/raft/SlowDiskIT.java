@@ -1,6 +1,7 @@
 package io.metastore.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.disk.WatchedDisk;
@@ -32,11 +33,14 @@ final class SlowDiskIT {
     neighbour.forkPlatform(
         "writes",
         () -> {
+          // The writes overlap, so that each look finds a slow one.
+          List<WatchedDisk.Call> earlier = List.of();
           while (true) {
             List<WatchedDisk.Call> writes =
                 slow.stream().map(node -> ((RaftNode) node).disks.log().write()).toList();
-            TaskScope.pause(Duration.ofMillis(400).toNanos());
-            writes.forEach(WatchedDisk.Call::close);
+            TaskScope.pause(Duration.ofMillis(200).toNanos());
+            earlier.forEach(WatchedDisk.Call::close);
+            earlier = writes;
           }
         });
   }
@@ -80,6 +84,18 @@ final class SlowDiskIT {
     assertHandoversStayAt(0);
     slow.remove(follower);
     assertHandoversStayAt(0);
+  }
+
+  @Test
+  void slowLogsDoNotKeepALeaderWhoseStoreStalls() throws Exception {
+    slow.addAll(cluster.nodes());
+    RaftNode leader = (RaftNode) cluster.node(cluster.leader());
+    WatchedDisk.Call commit = leader.disks.store().write();
+    TestCluster.until("it follows", () -> !leader.replication.log().status().isLeader());
+    Duration stalled = leader.disks.store().stalledFor();
+    commit.close();
+    // From eight seconds on, any voter would do.
+    assertTrue(stalled.toSeconds() < 8, stalled::toString);
   }
 
   @Test

@@ -90,7 +90,8 @@ public final class DiskHandover {
     if (blocked.compareTo(limit.multipliedBy(HOPELESS_LIMITS)) > 0) {
       parts.membership().transferLeadership(limit);
     } else if (!blocked.isZero()) {
-      int slow = Math.min(looks.inARow(), STALL_LOOKS_MAX);
+      // If only the store stalls, a voter's log need not be faster than this one.
+      int slow = parts.disks().log().isBlocked() ? Math.min(looks.inARow(), STALL_LOOKS_MAX) : 0;
       DiskQuestion question =
           DiskQuestion.newBuilder().setLooks(slow).setSlowLooks(slow).setStalled(true).build();
       Set<Long> faster = fasterVoters(question, blocked.dividedBy(PROBE_FACTOR), 1, limit);

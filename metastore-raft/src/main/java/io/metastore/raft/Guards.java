@@ -22,7 +22,6 @@ import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.snapshot.StoreRepair;
 import io.metastore.raft.snapshot.StoreReplacement;
 import java.nio.file.Path;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -47,8 +46,7 @@ final class Guards {
       PublishedStore views,
       ChangeDigests digests,
       Replication replication,
-      ClientServices clients,
-      Executor blocking) {
+      ClientServices clients) {
     this.options = options;
     this.directory = directory.path();
     this.clients = clients;
@@ -62,7 +60,7 @@ final class Guards {
             disks,
             options.metrics());
     peers = replication.peers()::ask;
-    handover = new DiskHandover(options.member().name(), member, peers, blocking);
+    handover = new DiskHandover(options.member().name(), member, peers, replication.timer());
     hashes = new WholeHashes(revision -> clients.readers().hash(views, revision));
     tables = new TableHashes(views, digests, System::nanoTime);
     long self = directory.identity().memberId();

@@ -33,13 +33,17 @@ import org.slf4j.LoggerFactory;
 final class PeerService {
   private static final Logger LOG = LoggerFactory.getLogger(PeerService.class);
 
+  /** What answers the guards of other members. */
+  record Checks(
+      WholeHashes hashes,
+      TableHashes tables,
+      Function<DiskQuestion, CompletableFuture<Boolean>> disk) {}
+
   private final LeaseRenewer leases;
   private final Membership membership;
   private final StoreSnapshots snapshots;
   private final StateMachine store;
-  private final WholeHashes hashes;
-  private final TableHashes tables;
-  private final Function<DiskQuestion, CompletableFuture<Boolean>> disk;
+  private final Checks checks;
   private final OwnReport report;
 
   /**
@@ -52,14 +56,10 @@ final class PeerService {
       Membership membership,
       StoreSnapshots snapshots,
       StateMachine store,
-      WholeHashes hashes,
-      TableHashes tables,
-      Function<DiskQuestion, CompletableFuture<Boolean>> disk,
+      Checks checks,
       OwnReport report) {
-    this.disk = disk;
+    this.checks = checks;
     this.report = report;
-    this.tables = tables;
-    this.hashes = hashes;
     this.store = store;
     this.leases = leases;
     this.membership = membership;
@@ -117,7 +117,7 @@ final class PeerService {
                   timeout)
               .thenApply(moved -> PeerResponse.newBuilder());
       case ENROL -> membership.enrol(request);
-      case DISK -> disk.apply(request.getDisk()).thenApply(fit -> number(fit ? 1 : 0));
+      case DISK -> checks.disk().apply(request.getDisk()).thenApply(fit -> number(fit ? 1 : 0));
       case VERSIONS ->
           CompletableFuture.completedFuture(
               PeerResponse.newBuilder()
@@ -129,7 +129,8 @@ final class PeerService {
       case SNAPSHOT_END -> snapshots.end(request.getSnapshotEnd(), request.getSnapshotRefused());
       case DIGESTS ->
           CompletableFuture.completedFuture(
-              DivergenceCheck.answer(store.digests(), hashes, tables, request.getDigests()));
+              DivergenceCheck.answer(
+                  store.digests(), checks.hashes(), checks.tables(), request.getDigests()));
       case CALL_NOT_SET ->
           request.hasInstance()
               ? CompletableFuture.completedFuture(membership.answer(request.getInstance()))

@@ -126,8 +126,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
     stateMachine = StateMachine.of(engine, views, replication.proposer(), listeners, memory);
     applyLoop = new ApplyLoop(stateMachine, upkeep.flusher(), options.metrics());
     guards =
-        new Guards(
-            options, directory, disks, views, stateMachine.digests(), replication, clients, timer);
+        new Guards(options, directory, disks, views, stateMachine.digests(), replication, clients);
     report = OwnReport.of(clients.store(), disks, views, engine.damage(), timer);
     lifecycle =
         new Lifecycle(name, directory.path(), replication, applyLoop, upkeep, clients, closing);
@@ -189,9 +188,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
         replication.membership(),
         upkeep.peerSnapshots(),
         stateMachine,
-        guards.hashes(),
-        guards.tables(),
-        guards.handover()::answer,
+        new PeerService.Checks(guards.hashes(), guards.tables(), guards.handover()::answer),
         report);
   }
 

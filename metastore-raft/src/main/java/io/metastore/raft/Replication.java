@@ -386,6 +386,10 @@ final class Replication {
     return ratis;
   }
 
+  ScopeTimer timer() {
+    return timer;
+  }
+
   RatisRaftLog log() {
     return log;
   }

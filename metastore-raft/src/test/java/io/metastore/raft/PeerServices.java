@@ -23,9 +23,7 @@ public final class PeerServices {
             membership,
             snapshots,
             store,
-            hashes,
-            tables,
-            disk -> new CompletableFuture<>(),
+            new PeerService.Checks(hashes, tables, disk -> new CompletableFuture<>()),
             OwnReport.empty())
         ::handle;
   }

@@ -213,6 +213,9 @@ public final class DataDirectory implements AutoCloseable {
       check(stored.identity(), expected);
       place.check();
       rewrite(old -> old.named(expected.name()));
+      // A crash at the end of a restore leaves this. If the identity were ever lost, it would let a
+      // restore delete the member's data.
+      Files.deleteIfExists(path.resolve(RestoredDirectory.MARKER));
     } else {
       // The log is created first: if there is an identity but no log, the log was lost.
       place.create(expected.memberId());

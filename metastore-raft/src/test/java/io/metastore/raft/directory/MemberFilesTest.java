@@ -82,6 +82,18 @@ final class MemberFilesTest {
     assertTrue(refusal.toString().contains("has data: use that"), refusal::toString);
   }
 
+  @Test
+  void theMarkOfACompleteRestoreDoesNotGiveLaterDataToAnotherOne() throws Exception {
+    DataDirectory.open(temp, OWN).close();
+    make(temp, "unfinished-restore");
+    DataDirectory.open(temp, OWN).close();
+    make(temp, "store/file");
+    Files.delete(temp.resolve("identity"));
+
+    assertThrows(StartException.class, () -> RestoredDirectory.begin(temp).close());
+    assertTrue(Files.exists(temp.resolve("store/file")));
+  }
+
   private static RaftLogOptions in(Path directory) {
     return new RaftLogOptions(Optional.of(directory), true, true);
   }

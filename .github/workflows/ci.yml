@@ -72,6 +72,9 @@ jobs:
           # One cache for all groups, because a cache for each would exceed GitHub's quota.
           key: build-${{ hashFiles('pom.xml', 'tests/compatibility/releases.txt') }}
           restore-keys: build-
+      # A container does not get the files of the loop devices that the kernel adds after its start.
+      - if: matrix.group == 'power-cuts'
+        run: for n in $(seq 0 31); do [ -e "/dev/loop$n" ] || mknod "/dev/loop$n" b 7 "$n"; done
       # The job of the group essential is the plain run. Each night the random tests get a new seed.
       - run: >-
           bash .ci/run ${{ matrix.group != 'essential' && matrix.group || '' }}

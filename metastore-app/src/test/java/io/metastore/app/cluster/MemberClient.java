@@ -217,7 +217,8 @@ final class MemberClient implements AutoCloseable {
     return kv().range(RangeRequest.newBuilder().setKey(bytes(key)).build());
   }
 
-  private Optional<String> value(String key) {
+  /** Returns the value of a key, by a linearizable read. */
+  Optional<String> value(String key) {
     return range(key).getKvsList().stream().findFirst().map(kv -> kv.getValue().toStringUtf8());
   }
 

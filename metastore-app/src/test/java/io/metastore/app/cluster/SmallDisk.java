@@ -28,6 +28,12 @@ public final class SmallDisk implements AutoCloseable {
 
   /** Mounts a disk. If that is impossible, it prints the reason and returns empty. */
   public static Optional<SmallDisk> mount(Path directory, int megabytes) throws IOException {
+    return mount(directory, "tmpfs", "size=" + megabytes + "m", "tmpfs");
+  }
+
+  /** Mounts another type of file system, with the options and the source that mount(8) takes. */
+  static Optional<SmallDisk> mount(Path directory, String type, String options, String source)
+      throws IOException {
     Files.createDirectories(directory);
     ProcessBuilder command =
         new ProcessBuilder(
@@ -36,10 +42,11 @@ public final class SmallDisk implements AutoCloseable {
                 "--propagation=private",
                 "sh",
                 "-c",
-                "mount -t tmpfs -o size="
-                    + megabytes
-                    + "m tmpfs \"$1\" && echo mounted && exec cat",
+                "mount \"$@\" && echo mounted && exec cat",
                 "sh",
+                "--types=" + type,
+                "--options=" + options,
+                source,
                 directory.toString())
             .redirectErrorStream(true);
     Process holder;

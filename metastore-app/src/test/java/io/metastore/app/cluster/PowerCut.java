@@ -1,0 +1,70 @@
+package io.metastore.app.cluster;
+
+import io.metastore.testkit.storage.Seed;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/**
+ * One power cut, in the life of a new cluster.
+ *
+ * @param point one of the phase's points
+ * @param commitsJournal true if changes of names survive without a sync
+ * @param seed seed of the load
+ */
+record PowerCut(
+    PowerPhase phase, String point, String fileSystem, boolean commitsJournal, long seed) {
+  /** Returns the cuts at a point: on each file system, without and with a commit of the journal. */
+  static List<PowerCut> at(PowerPhase phase, String point, long seed) {
+    return Stream.of(false, true)
+        .flatMap(
+            commits ->
+                LoopDisk.FILE_SYSTEMS.stream()
+                    .map(
+                        system ->
+                            new PowerCut(phase, point, system, commits, seed + point.hashCode())))
+        .toList();
+  }
+
+  /** Runs the phase, the cut and the checks in an empty folder. */
+  void run(Path folder) throws Exception {
+    try (PowerCluster cluster = new PowerCluster(folder, this)) {
+      try {
+        phase.run(cluster);
+        cluster.check();
+      } catch (Exception | AssertionError e) {
+        System.out.println("--- " + this + "\n" + cluster.report());
+        throw e;
+      }
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "%s on %s, journal %s: %s"
+        .formatted(phase, fileSystem, commitsJournal ? "kept" : "lost", point);
+  }
+
+  /**
+   * Runs the cuts of a phase for {@code tests/planted-bugs/run}, from its end backwards. Prints the
+   * first finding, and then exits with 1.
+   *
+   * @param arguments a folder for the members, and the phase
+   */
+  public static void main(String[] arguments) throws Exception {
+    PowerPhase phase = PowerPhase.valueOf(arguments[1].toUpperCase(Locale.ROOT));
+    for (String point : phase.points().reversed()) {
+      for (PowerCut cut : at(phase, point, Seed.of("PowerCutsIT"))) {
+        try {
+          cut.run(Files.createTempDirectory(Path.of(arguments[0]), "cut"));
+        } catch (AssertionError finding) {
+          System.out.println("violated: " + finding.getMessage() + " (" + cut + ")");
+          System.exit(1);
+        }
+      }
+    }
+    System.exit(0);
+  }
+}

@@ -47,7 +47,7 @@ jobs:
       - name: Install what .ci/install expects
         run: |
           apt-get update
-          apt-get install --yes --no-install-recommends binutils bzip2 ca-certificates git maven python3-dev python3-venv
+          apt-get install --yes --no-install-recommends binutils bzip2 ca-certificates curl git maven python3-dev python3-venv tzdata
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:

@@ -5,7 +5,6 @@ import io.metastore.testkit.TestThread;
 import io.metastore.testkit.history.Action;
 import java.io.File;
 import java.io.RandomAccessFile;
-import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -70,13 +69,17 @@ record PowerStorePhases(PowerCluster cluster) {
       cluster.disk(name).run("fallocate --length=120M \"$MOUNT/filler\"");
     }
     for (String name : OTHERS) {
-      Path log = list(name, "data/log").findFirst().orElseThrow().toPath().getFileName();
+      cluster.await(name + " has the whole log", cluster.client(name)::serves);
+      String group = list(name, "data/log").findFirst().orElseThrow().getName();
+      List<File> closed =
+          list(name, "data/log/" + group + "/current")
+              .filter(file -> file.getName().matches("log_\\d+-\\d+"))
+              .toList();
       cluster.await(
           "a purge of the log",
           () -> {
             requestFlush(name);
-            return list(name, "data/log/" + log + "/current")
-                .noneMatch(file -> file.getName().matches("log_(0-.*|inprogress_0)"));
+            return closed.stream().noneMatch(File::exists);
           });
     }
     cluster.arm();

@@ -94,12 +94,7 @@ record PowerStorePhases(PowerCluster cluster) {
     for (int i = 0; i < BULK_KEYS; i++) {
       cluster.load().put(cluster.client(VICTIM), "bulk/" + i, 100_000);
     }
-    cluster.await(
-        "a data file",
-        () -> {
-          requestFlush(VICTIM);
-          return largestFile().length() > 500_000;
-        });
+    // The only flush. More files would be merged, and a merge that meets damage stops the member.
     cluster.processes().stop(VICTIM);
     try (RandomAccessFile file = new RandomAccessFile(largestFile(), "rws")) {
       file.seek(file.length() / 2);

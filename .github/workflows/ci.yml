@@ -47,7 +47,7 @@ jobs:
       - name: Install what .ci/install expects
         run: |
           apt-get update
-          apt-get install --yes --no-install-recommends binutils bzip2 ca-certificates git maven python3-dev python3-venv
+          apt-get install --yes --no-install-recommends binutils bzip2 ca-certificates curl git maven python3-dev python3-venv tzdata
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
@@ -72,6 +72,9 @@ jobs:
           # One cache for all groups, because a cache for each would exceed GitHub's quota.
           key: build-${{ hashFiles('pom.xml', 'tests/compatibility/releases.txt') }}
           restore-keys: build-
+      # A container does not get the files of the loop devices that the kernel adds after its start.
+      - if: matrix.group == 'power-cuts'
+        run: for n in $(seq 0 31); do [ -e "/dev/loop$n" ] || mknod "/dev/loop$n" b 7 "$n"; done
       # The job of the group essential is the plain run. Each night the random tests get a new seed.
       - run: >-
           bash .ci/run ${{ matrix.group != 'essential' && matrix.group || '' }}

@@ -75,25 +75,6 @@ public final class CountIndex {
     return spans.range().isEmpty() ? Optional.empty() : Optional.of(spans);
   }
 
-  /** Returns a key inside a range that divides its keys about equally; empty for a short range. */
-  public Optional<byte[]> middle(KeyRange range) {
-    long before = locate(range.from()).before();
-    long through = range.to().map(to -> locate(to).before()).orElse(header.root().keys());
-    long left = (before + through) / 2;
-    CountEntry at = header.root();
-    while (!at.isSpan()) {
-      for (CountEntry child : CountRows.children(view, at)) {
-        at = child;
-        if (left < child.keys()) {
-          break;
-        }
-        left -= child.keys();
-      }
-    }
-    return Optional.of(at.from())
-        .filter(key -> range.contains(key) && !Arrays.equals(key, range.from()));
-  }
-
   private Located locate(byte[] key) {
     CountEntry at = header.root();
     byte[] to = null;

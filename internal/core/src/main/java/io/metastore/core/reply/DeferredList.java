@@ -2,19 +2,21 @@ package io.metastore.core.reply;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.ExtensionRegistryLite;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.mvcc.PublishedView;
-import io.metastore.core.mvcc.range.RangeHalves;
 import io.metastore.core.mvcc.range.RangeScan;
+import io.metastore.core.reply.LargeReplies.Use;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Queue;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +24,7 @@ import org.jspecify.annotations.Nullable;
  * elements of the repeated field that they belong to.
  *
  * <p>The first pass measures the list. It keeps the pieces if the list is short and there is
- * memory, and a second pass reads them again otherwise. The client has nothing to do until the
- * first pass ends, so two threads share it, each with a half of the range.
+ * memory, and a second pass reads them again otherwise.
  *
  * <p>Not thread-safe, but one thread may hand it to another.
  */
@@ -31,20 +32,30 @@ final class DeferredList {
   /** A piece ends with the record that reaches this size. */
   static final int PIECE_BYTES = 256 << 10;
 
+  /** A step that keeps nothing needs no memory, so it is longer than a piece. */
+  private static final int STEP_BYTES = 2 << 20;
+
   /** Longer lists are not kept: the garbage collector would copy them again and again. */
   private static final long KEPT_BYTES_MAX = 32L << 20;
 
   private final RangeRequest request;
   private final int field;
-  private final LargeReplies replies;
+  private final long sortBytesMax;
   private final ReplyCollector reply;
   // Null when it is no longer needed.
   private @Nullable PublishedView view;
-  // In the order of the reply; none before the first step.
-  private List<ListPart> parts = List.of();
-  private boolean measured;
+  // Scan of the running pass; null between passes.
+  private @Nullable RangeScan scan;
+  private final Queue<byte[]> kept = new ArrayDeque<>(1);
   private boolean keeping = true;
-  private long keptBytes;
+  // What the first pass has found so far.
+  private long bytes;
+  private long records;
+  private int largestRecordBytes;
+  private ByteString lastKey = ByteString.EMPTY;
+  // Both are known at the end of a pass.
+  private long count;
+  private boolean more;
 
   /**
    * Creates a list.
@@ -57,13 +68,48 @@ final class DeferredList {
       PublishedView view,
       RangeRequest request,
       int field,
-      LargeReplies replies,
+      long sortBytesMax,
       ReplyCollector reply) {
     this.view = view;
     this.request = request;
     this.field = field;
-    this.replies = replies;
+    this.sortBytesMax = sortBytesMax;
     this.reply = reply;
+  }
+
+  /** Takes one step of the first pass. Returns true if that was the last step. */
+  boolean measure() {
+    List<KeyValue> piece = new ArrayList<>();
+    long size =
+        read(
+            keeping ? PIECE_BYTES : STEP_BYTES,
+            kv -> {
+              records++;
+              largestRecordBytes = Math.max(largestRecordBytes, kv.getSerializedSize());
+              lastKey = kv.getKey();
+              if (keeping) {
+                piece.add(kv);
+              }
+            });
+    if (!piece.isEmpty()) {
+      keep(piece, size);
+    }
+    bytes += size;
+    if (scan == null && keeping) {
+      closeView();
+    }
+    return scan == null;
+  }
+
+  /** Keeps a piece, or gives up all pieces if this one does not fit. */
+  private void keep(List<KeyValue> piece, long size) {
+    keeping = bytes + size <= KEPT_BYTES_MAX && reply.reserve(size, Use.PART_OF_LARGE_REPLY);
+    if (keeping) {
+      kept.add(encode(piece, size));
+    } else {
+      kept.clear();
+      reply.release(bytes);
+    }
   }
 
   /** Returns false if the rest of a measured list is in memory. */
@@ -71,109 +117,51 @@ final class DeferredList {
     return view != null;
   }
 
-  boolean isMeasured() {
-    return measured;
-  }
-
-  ListPart.Totals totals() {
-    return parts.stream().map(ListPart::totals).reduce(ListPart.Totals.NONE, ListPart.Totals::plus);
-  }
-
-  ByteString lastKey() {
-    return parts.reversed().stream()
-        .filter(part -> part.totals().records() > 0)
-        .map(ListPart::lastKey)
-        .findFirst()
-        .orElse(ByteString.EMPTY);
-  }
-
-  void forgetLastKey() {
-    parts.forEach(ListPart::forgetLastKey);
-  }
-
-  /** Closes the cursors until the next read. */
-  void pause() {
-    parts.forEach(ListPart::pause);
-  }
-
-  /** Measures the next records. */
-  void measure() {
-    if (parts.isEmpty()) {
-      parts = RangeHalves.of(view(), request).stream().map(this::part).toList();
-    }
-    List<ListPart> open = parts.stream().filter(part -> !part.hasPassEnded()).toList();
-    if (open.size() == 1) {
-      open.getFirst().measure(keeping);
-    } else {
-      measureBoth(open.getFirst(), open.getLast(), keeping);
-    }
-    if (keeping) {
-      reserveKept();
-    }
-    measured = havePassesEnded();
-    if (measured && keeping) {
-      closeView();
-    } else if (measured) {
-      parts.forEach(ListPart::restart);
-    }
-  }
-
-  private ListPart part(RangeRequest part) {
-    return new ListPart(() -> RangeScan.open(view(), part, replies.limits().sortBytesMax()), field);
-  }
-
-  /** Measures the second part only if a thread is free, so this one never waits for a queue. */
-  private void measureBoth(ListPart first, ListPart second, boolean keep) {
-    AtomicBoolean taken = new AtomicBoolean();
-    CompletableFuture<ListPart> beside =
-        replies
-            .threads()
-            .run(
-                reply::flow,
-                () -> {
-                  if (!taken.getAndSet(true)) {
-                    second.measure(keep);
-                  }
-                  return second;
-                });
-    try {
-      first.measure(keep);
-    } finally {
-      if (taken.getAndSet(true)) {
-        var unused = beside.join();
-      }
-    }
-  }
-
-  private void reserveKept() {
-    long bytes = totals().bytes();
-    keeping =
-        bytes <= KEPT_BYTES_MAX
-            && reply.reserve(bytes - keptBytes, LargeReplies.Use.PART_OF_LARGE_REPLY);
-    if (keeping) {
-      keptBytes = bytes;
-    } else {
-      parts.forEach(ListPart::dropKept);
-      reply.release(keptBytes);
-    }
-  }
-
   /** Returns the next piece of a measured list; empty after the last one. */
   byte[] next() {
-    byte[] piece = {};
-    for (int i = 0; i < parts.size() && piece.length == 0; i++) {
-      piece = parts.get(i).next();
-    }
-    if (keeping) {
+    if (!needsStore()) {
+      byte[] piece = kept.isEmpty() ? new byte[0] : kept.remove();
       reply.release(piece.length);
-    } else if (havePassesEnded()) {
+      return piece;
+    }
+    List<KeyValue> piece = new ArrayList<>();
+    long size = read(PIECE_BYTES, piece::add);
+    if (scan == null) {
       closeView();
     }
-    return piece;
+    return encode(piece, size);
   }
 
-  private boolean havePassesEnded() {
-    return parts.stream().allMatch(ListPart::hasPassEnded);
+  /** Reads records until they reach a size, or the pass ends. Returns their encoded size. */
+  private long read(int bytesWanted, Consumer<KeyValue> consumer) {
+    if (scan == null) {
+      scan = RangeScan.open(Objects.requireNonNull(view, "view"), request, sortBytesMax);
+    }
+    long size = 0;
+    for (KeyValue kv = scan.next(); kv != null; kv = scan.next()) {
+      consumer.accept(kv);
+      size += CodedOutputStream.computeMessageSize(field, kv);
+      if (size >= bytesWanted) {
+        return size;
+      }
+    }
+    count = scan.count();
+    more = scan.more();
+    closeScan();
+    return size;
+  }
+
+  private byte[] encode(List<KeyValue> piece, long size) {
+    byte[] encoded = new byte[Math.toIntExact(size)];
+    CodedOutputStream out = CodedOutputStream.newInstance(encoded);
+    try {
+      for (KeyValue kv : piece) {
+        out.writeMessage(field, kv);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("an array of the computed size was too small", e);
+    }
+    return encoded;
   }
 
   /** Returns the records of a piece. */
@@ -190,8 +178,46 @@ final class DeferredList {
     return decoded;
   }
 
-  private PublishedView view() {
-    return Objects.requireNonNull(view, "a list is read after its end");
+  long bytes() {
+    return bytes;
+  }
+
+  long records() {
+    return records;
+  }
+
+  int largestRecordBytes() {
+    return largestRecordBytes;
+  }
+
+  long count() {
+    return count;
+  }
+
+  boolean more() {
+    return more;
+  }
+
+  ByteString lastKey() {
+    return lastKey;
+  }
+
+  void forgetLastKey() {
+    lastKey = ByteString.EMPTY;
+  }
+
+  /** Closes the cursors until the next read. */
+  void pause() {
+    if (scan != null) {
+      scan.pause();
+    }
+  }
+
+  private void closeScan() {
+    if (scan != null) {
+      scan.close();
+      scan = null;
+    }
   }
 
   private void closeView() {
@@ -205,8 +231,8 @@ final class DeferredList {
    * Frees the view and the pieces. The reply gives their memory back. Closing twice is harmless.
    */
   void close() {
-    parts.forEach(ListPart::dropKept);
-    parts.forEach(ListPart::closeScan);
+    kept.clear();
+    closeScan();
     closeView();
   }
 }

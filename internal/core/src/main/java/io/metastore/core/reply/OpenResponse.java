@@ -76,8 +76,7 @@ public final class OpenResponse<R extends Message> implements AutoCloseable {
   }
 
   long size(ReplyLimit limit) {
-    return limit.size(
-        encodedBytes(), lists.stream().mapToLong(list -> list.totals().records()).sum());
+    return limit.size(encodedBytes(), lists.stream().mapToLong(DeferredList::records).sum());
   }
 
   /** Returns the size of the part of the outline whose memory the store does not limit. */

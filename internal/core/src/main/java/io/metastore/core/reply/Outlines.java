@@ -43,7 +43,7 @@ final class Outlines {
   record Deferred(DeferredList list) implements Part {
     @Override
     public long size() {
-      return list.totals().bytes();
+      return list.bytes();
     }
   }
 
@@ -63,11 +63,10 @@ final class Outlines {
   static <R extends Message> R complete(R outline, List<DeferredList> lists) {
     return replace(
         outline,
-        placeholder ->
-            list(placeholder, lists).totals().records() == 0 ? List.of() : List.of(placeholder),
+        placeholder -> list(placeholder, lists).records() == 0 ? List.of() : List.of(placeholder),
         (range, placeholder) -> {
           DeferredList list = list(placeholder, lists);
-          range.setCount(range.getCount() + list.totals().count()).setMore(list.totals().more());
+          range.setCount(range.getCount() + list.count()).setMore(list.more());
         });
   }
 

@@ -109,7 +109,8 @@ public final class ReplyCollector implements RangeCollector, SlowReaders.Unread,
       if (rest != null) {
         response.addKvs(Outlines.placeholder(lists.size()));
         sorted |= sorts(rest);
-        lists.add(new DeferredList(state.hold(), rest, field, replies, this));
+        lists.add(
+            new DeferredList(state.hold(), rest, field, replies.limits().sortBytesMax(), this));
       }
       return response;
     } finally {
@@ -277,16 +278,16 @@ public final class ReplyCollector implements RangeCollector, SlowReaders.Unread,
     for (long work = 0; work < DeferredList.PIECE_BYTES && measuredLists < lists.size(); ) {
       DeferredList list = lists.get(measuredLists);
       reading = list;
-      list.measure();
-      long size = limit.size(list.totals().bytes(), list.totals().records());
+      boolean ended = list.measure();
+      long size = limit.size(list.bytes(), list.records());
       limit.check(measuredSize + size);
-      if (!list.isMeasured()) {
+      if (!ended) {
         return false;
       }
       if (lists.size() > 1) {
         list.forgetLastKey();
       }
-      largestRecordBytes = Math.max(largestRecordBytes, list.totals().largestRecordBytes());
+      largestRecordBytes = Math.max(largestRecordBytes, list.largestRecordBytes());
       measuredLists++;
       measuredSize += size;
       work += Math.max(size, FREE_BYTES);

@@ -2,7 +2,6 @@ package io.metastore.core;
 
 import static io.metastore.core.StoreRig.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -13,8 +12,6 @@ import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeRequest.SortOrder;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.mvcc.PublishedView;
-import io.metastore.core.mvcc.range.RangeHalves;
-import io.metastore.core.mvcc.range.RangeScan;
 import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.reply.OpenResponse;
 import java.io.IOException;
@@ -25,20 +22,19 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests of large replies whose range two threads measure. */
-final class ListHalvesTest {
+/** Tests of large replies whose pieces are read on other threads, over a count index. */
+final class ListPiecesTest {
   private static final int MIB = 1 << 20;
   private static final int KEYS = 400;
   private static final CountLimits LIMITS = new CountLimits(2, 8, 4, 1000, 1000, MIB);
 
   private final StoreRig rig;
 
-  ListHalvesTest(@TempDir Path directory) throws IOException {
+  ListPiecesTest(@TempDir Path directory) throws IOException {
     rig = new StoreRig(directory);
     for (int i = 0; i < KEYS; i++) {
       var unused = rig.consensus.propose(Texts.put(key(i), "v".repeat(100 * i)), TIMEOUT);
@@ -59,20 +55,6 @@ final class ListHalvesTest {
 
   private static String key(int number) {
     return "k%03d".formatted(number);
-  }
-
-  @Test
-  void aRangeIsDividedNearItsMiddle() {
-    try (PublishedView view = rig.published.acquire()) {
-      List<RangeRequest> halves = RangeHalves.of(view, Texts.range(key(100), key(380)).build());
-
-      assertEquals(2, halves.size());
-      try (RangeScan first =
-          RangeScan.open(view, halves.getFirst().toBuilder().setCountOnly(true).build(), 0)) {
-        assertNull(first.next());
-        assertEquals(140, (double) first.count(), 2 * LIMITS.spanKeysMax());
-      }
-    }
   }
 
   @ParameterizedTest

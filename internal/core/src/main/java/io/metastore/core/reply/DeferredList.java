@@ -41,7 +41,7 @@ final class DeferredList {
   private final RangeRequest request;
   private final int field;
   private final long sortBytesMax;
-  private final ReplyCollector reply;
+  private final HeldReply reply;
   // Null when it is no longer needed.
   private @Nullable PublishedView view;
   // Scan of the running pass; null between passes.
@@ -65,11 +65,7 @@ final class DeferredList {
    * @param reply gives the memory of kept pieces
    */
   DeferredList(
-      PublishedView view,
-      RangeRequest request,
-      int field,
-      long sortBytesMax,
-      ReplyCollector reply) {
+      PublishedView view, RangeRequest request, int field, long sortBytesMax, HeldReply reply) {
     this.view = view;
     this.request = request;
     this.field = field;

@@ -75,7 +75,7 @@ public final class LargeReplies implements AutoCloseable {
   private final Places places;
   private final SlowReaders slowReaders = new SlowReaders();
   // Replies that have asked for a place, or are with their readers.
-  private final Set<ReplyCollector> open = ConcurrentHashMap.newKeySet();
+  private final Set<HeldReply> open = ConcurrentHashMap.newKeySet();
   // True if a reply has found no memory for its first records since the last tick.
   private final AtomicBoolean recordsLacked = new AtomicBoolean();
   private volatile boolean closed; // never reset
@@ -130,12 +130,12 @@ public final class LargeReplies implements AutoCloseable {
     return places;
   }
 
-  void add(ReplyCollector reply) {
+  void add(HeldReply reply) {
     open.add(reply);
     slowReaders.add(reply);
   }
 
-  void remove(ReplyCollector reply) {
+  void remove(HeldReply reply) {
     if (open.remove(reply)) {
       slowReaders.remove(reply);
     }
@@ -150,7 +150,7 @@ public final class LargeReplies implements AutoCloseable {
   public void tick() {
     boolean placesLack = places.grant(); // other pools may have freed memory
     slowReaders.check(recordsLacked.getAndSet(false) || placesLack);
-    open.forEach(ReplyCollector::tick);
+    open.forEach(HeldReply::tick);
   }
 
   /** Drops all replies, and later ones. Their views are closed when their running reads end. */
@@ -158,6 +158,6 @@ public final class LargeReplies implements AutoCloseable {
   public void close() {
     closed = true;
     places.stop();
-    open.forEach(ReplyCollector::drop);
+    open.forEach(HeldReply::drop);
   }
 }

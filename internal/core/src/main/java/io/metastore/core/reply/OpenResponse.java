@@ -31,14 +31,14 @@ public final class OpenResponse<R extends Message> implements AutoCloseable {
   }
 
   private final R outline;
-  private final @Nullable ReplyCollector owner;
+  private final @Nullable HeldReply owner;
   private final List<DeferredList> lists;
   private final long countedBytes;
   // A whole response is measured on demand, because a caller in this process needs no size.
   private final long sizeWithLists;
 
   OpenResponse(
-      R collected, @Nullable ReplyCollector owner, List<DeferredList> lists, long countedBytes) {
+      R collected, @Nullable HeldReply owner, List<DeferredList> lists, long countedBytes) {
     this.outline = lists.isEmpty() ? collected : Outlines.complete(collected, lists);
     this.owner = owner;
     this.lists = lists;

@@ -1,11 +1,6 @@
 package io.metastore.core.reply;
 
 import com.google.protobuf.Message;
-import io.metastore.api.error.ErrorCode;
-import io.metastore.api.error.MetastoreException;
-import io.metastore.core.fair.Flow;
-import io.metastore.core.fair.Places;
-import io.metastore.core.fair.SlowReaders;
 import io.metastore.core.fair.Ticket;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeRequest;
@@ -19,23 +14,24 @@ import io.metastore.core.mvcc.range.RangeCollector;
 import io.metastore.core.mvcc.range.RangeReader;
 import io.metastore.core.mvcc.range.RangeScan;
 import io.metastore.core.reply.LargeReplies.Use;
-import io.metastore.core.task.ThreadPool;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collector and owner of one reply's records: the first ones in memory, the others as deferred
- * lists. Order of calls: the ranges, {@link #finish}, {@link #close}.
+ * Maker of one reply with records, in three steps.
  *
- * <p>Thread-safe. {@link #close} never waits: if another thread is reading, that thread frees the
- * resources when its read ends.
+ * <ol>
+ *   <li>{@link #range} reads the first records into the message. The others become a {@link
+ *       DeferredList}. Most replies have no such list, and are complete.
+ *   <li>{@link #finish} waits for a place, without a thread.
+ *   <li>{@code measure} reads the lists for their size, on a thread of its own. The result is an
+ *       {@link OpenResponse}, from which the caller takes the records.
+ * </ol>
+ *
+ * <p>Each step hands the collector to the thread of the next one. Any thread may close it.
  */
-public final class ReplyCollector implements RangeCollector, SlowReaders.Unread, AutoCloseable {
+public final class ReplyCollector implements RangeCollector, AutoCloseable {
   /** Memory of the records in a reply's message. It also bounds the time on a scan thread. */
   static final int INLINE_BYTES_MAX = 2 << 20;
 
@@ -52,34 +48,21 @@ public final class ReplyCollector implements RangeCollector, SlowReaders.Unread,
 
   private final LargeReplies replies;
   private final Ticket ticket;
-  private final CompletableFuture<Void> dropped = new CompletableFuture<>();
-  private volatile boolean closed;
+  private final HeldReply held;
   private volatile boolean charging; // set before the first range
-  private final ReplyReader reader;
-  // Both are written under the lock.
-  private final AtomicLong reserved = new AtomicLong();
-  private volatile Places.@Nullable Place place;
-  // False while the member works on the reply.
-  private volatile boolean withReader;
-  private volatile boolean progressed; // reset by the tick
-  private int ticks; // belongs to the tick
-  private final ReentrantLock lock = new ReentrantLock();
-  // Guarded by lock, like the fields below.
-  private final List<DeferredList> lists = new ArrayList<>();
+  // The fields below belong to the running step.
   private long inlineBytes;
   // Number and size of the first lists, which are measured.
   private int measuredLists;
   private long measuredSize;
   private int largestRecordBytes;
   private boolean sorted;
-  // The list that was read last.
-  private @Nullable DeferredList reading;
 
   /** Creates the collector for a new reply. The caller must close it, or its response. */
   public ReplyCollector(LargeReplies replies, Ticket ticket, ReplyReader reader) {
     this.replies = replies;
     this.ticket = ticket;
-    this.reader = reader;
+    this.held = new HeldReply(replies, ticket, reader);
   }
 
   /** Charges the time of the ranges to the caller. The apply thread measures no work itself. */
@@ -102,22 +85,23 @@ public final class ReplyCollector implements RangeCollector, SlowReaders.Unread,
         RangeResponse.newBuilder()
             .setHeader(ResponseHeader.newBuilder().setRevision(state.revisionToRead()));
     long began = charging ? System.nanoTime() : 0;
-    lock.lock();
     try {
       // No exception: the command must go on, whether or not its caller has left.
-      RangeRequest rest = closed ? null : readInline(state, request, response);
-      if (rest != null) {
-        response.addKvs(Outlines.placeholder(lists.size()));
-        sorted |= sorts(rest);
-        lists.add(
-            new DeferredList(state.hold(), rest, field, replies.limits().sortBytesMax(), this));
-      }
+      held.ifOpen(
+          () -> {
+            RangeRequest rest = readInline(state, request, response);
+            if (rest != null) {
+              response.addKvs(Outlines.placeholder(held.lists.size()));
+              sorted |= sorts(rest);
+              long sortBytesMax = replies.limits().sortBytesMax();
+              held.lists.add(new DeferredList(state.hold(), rest, field, sortBytesMax, held));
+            }
+          });
       return response;
     } finally {
       if (charging) {
         ticket.worked(System.nanoTime() - began);
       }
-      unlock();
     }
   }
 
@@ -143,13 +127,13 @@ public final class ReplyCollector implements RangeCollector, SlowReaders.Unread,
     int read = response.getKvsCount();
     if (read > 0
         && canContinue(request)
-        && reserve(next.getKey().size(), Use.PART_OF_LARGE_REPLY)) {
+        && held.reserve(next.getKey().size(), Use.PART_OF_LARGE_REPLY)) {
       response.setCount(read);
       long limit = request.getLimit() > 0 ? request.getLimit() - read : 0;
       return request.toBuilder().setKey(next.getKey()).setLimit(limit).build();
     }
     response.clearKvs();
-    release(counted(inlineBytes) - counted(before));
+    held.release(counted(inlineBytes) - counted(before));
     inlineBytes = before;
     return request;
   }
@@ -160,24 +144,11 @@ public final class ReplyCollector implements RangeCollector, SlowReaders.Unread,
         inlineBytes + kv.getKey().size() + kv.getValue().size() + ReplyLimit.OBJECT_OVERHEAD_BYTES;
     Use use = after <= SMALL_BYTES_MAX ? Use.SMALL_REPLY : Use.WHOLE_REPLY;
     if (after > INLINE_BYTES_MAX
-        || (after > FREE_BYTES && !reserve(counted(after) - counted(inlineBytes), use))) {
+        || (after > FREE_BYTES && !held.reserve(counted(after) - counted(inlineBytes), use))) {
       return false;
     }
     inlineBytes = after;
     return true;
-  }
-
-  boolean reserve(long bytes, Use use) {
-    boolean fits = replies.reserve(bytes, use);
-    reserved.addAndGet(fits ? bytes : 0);
-    return fits;
-  }
-
-  void release(long bytes) {
-    if (bytes != 0) {
-      replies.limits().records().add(-bytes);
-      reserved.addAndGet(-bytes);
-    }
   }
 
   private static long counted(long inline) {
@@ -216,32 +187,21 @@ public final class ReplyCollector implements RangeCollector, SlowReaders.Unread,
    * Ends the collection. If there are deferred lists, waits for a place and measures them.
    *
    * @param outline the response with the ranges that this collector has returned
-   * @return the response, which owns this collector. Fails with {@code REPLY_TOO_LARGE} as soon as
-   *     the limit is passed; the caller then closes this collector
+   * @return the response, which owns what the reply holds. Fails with {@code REPLY_TOO_LARGE} as
+   *     soon as the limit is passed; the caller then closes this collector
    */
   public <R extends Message> CompletableFuture<OpenResponse<R>> finish(
       R outline, ReplyLimit limit) {
-    return now(() -> lists.isEmpty() ? 0 : placeBytes())
-        .thenCompose(bytes -> bytes == 0 ? CompletableFuture.allOf() : measure(bytes, limit))
-        .thenApply(measured -> whileOpen(() -> handOver(outline, limit)));
-  }
-
-  /** The reply has a thread only while it has a place, so the places bound the threads. */
-  private CompletableFuture<Void> measure(long placeBytes, ReplyLimit limit) {
-    return awaitPlace(placeBytes)
-        .thenComposeAsync(
-            granted -> {
-              boolean done = false;
-              while (!done) {
-                done = onThread(() -> measurePiece(limit)).join();
-              }
-              // A later record may be much larger than the first ones.
-              long needed = whileOpen(this::placeBytes);
-              return needed > placeBytes + PLACE_BYTES
-                  ? awaitPlace(needed)
-                  : CompletableFuture.allOf();
-            },
-            replies.tasks());
+    try {
+      if (held.lists.isEmpty()) {
+        return CompletableFuture.completedFuture(respond(outline, limit));
+      }
+      // The reply has a thread only while it has a place, so the places bound the threads.
+      return held.awaitPlace(placeBytes())
+          .thenComposeAsync(granted -> measure(outline, limit), replies.tasks());
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
   private long placeBytes() {
@@ -249,175 +209,56 @@ public final class ReplyCollector implements RangeCollector, SlowReaders.Unread,
         + (sorted ? replies.limits().sortBytesMax() : 0);
   }
 
-  private CompletableFuture<Void> awaitPlace(long bytes) {
-    long began = System.nanoTime();
-    return whileOpen(() -> requestPlace(bytes))
-        .whenComplete((granted, failure) -> ticket.waited(System.nanoTime() - began))
-        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(closure()));
-  }
-
-  private CompletableFuture<Void> requestPlace(long bytes) {
-    replies.add(this);
-    leavePlace();
-    Places.Place wanted = replies.places().request(flow(), bytes);
-    place = wanted;
-    if (replies.isClosed()) {
-      drop();
+  /** Measures the lists of a reply that has its place. Blocks. */
+  private <R extends Message> CompletableFuture<OpenResponse<R>> measure(
+      R outline, ReplyLimit limit) {
+    long grantedBytes = placeBytes();
+    while (measuredLists < held.lists.size()) {
+      long sizeSoFar = held.onListThread(() -> measureStep(limit)).join();
+      limit.check(sizeSoFar);
     }
-    return wanted.granted();
-  }
-
-  private void leavePlace() {
-    if (place != null) {
-      place.close();
+    if (placeBytes() > grantedBytes + PLACE_BYTES) {
+      // A record is much larger than the first ones, so the reply waits for a larger place.
+      return finish(outline, limit);
     }
+    return CompletableFuture.completedFuture(respond(outline, limit));
   }
 
-  /** Returns true if all lists are measured. */
-  private boolean measurePiece(ReplyLimit limit) {
-    for (long work = 0; work < DeferredList.PIECE_BYTES && measuredLists < lists.size(); ) {
-      DeferredList list = lists.get(measuredLists);
-      reading = list;
+  /** Measures a part of a long list, or several short lists. Returns the size so far. */
+  private long measureStep(ReplyLimit limit) {
+    for (long work = 0; work < DeferredList.PIECE_BYTES && measuredLists < held.lists.size(); ) {
+      DeferredList list = held.lists.get(measuredLists);
       boolean ended = list.measure();
       long size = limit.size(list.bytes(), list.records());
-      limit.check(measuredSize + size);
       if (!ended) {
-        return false;
+        return measuredSize + size;
       }
-      if (lists.size() > 1) {
-        list.forgetLastKey();
+      if (held.lists.size() > 1) {
+        list.forgetLastKey(); // no pool counts these keys, and only a page of one list needs one
       }
       largestRecordBytes = Math.max(largestRecordBytes, list.largestRecordBytes());
       measuredLists++;
       measuredSize += size;
       work += Math.max(size, FREE_BYTES);
     }
-    return measuredLists == lists.size();
+    return measuredSize;
   }
 
-  private <R extends Message> OpenResponse<R> handOver(R outline, ReplyLimit limit) {
-    OpenResponse<R> response = new OpenResponse<>(outline, this, List.copyOf(lists), inlineBytes);
-    if (!lists.isEmpty()) {
-      limit.check(response.size(limit));
-    }
-    withReader(true);
-    if (reserved.get() > 0) {
-      replies.add(this);
-    }
-    return response;
-  }
-
-  /** Reads the next piece of a list; empty after the last one. */
-  CompletableFuture<byte[]> next(DeferredList list) {
-    withReader(false);
-    Supplier<byte[]> read =
+  private <R extends Message> OpenResponse<R> respond(R outline, ReplyLimit limit) {
+    return held.whileOpen(
         () -> {
-          reading = list;
-          return list.next();
-        };
-    return (list.needsStore() ? onThread(read) : now(read))
-        .whenComplete((piece, failure) -> withReader(true));
+          var response = new OpenResponse<>(outline, held, List.copyOf(held.lists), inlineBytes);
+          if (!response.isWhole()) {
+            limit.check(response.size(limit));
+          }
+          held.passToReader();
+          return response;
+        });
   }
 
-  private void withReader(boolean waitsForReader) {
-    withReader = waitsForReader;
-    progressed = true;
-  }
-
-  /** Counts a second, and closes idle cursors: they keep files that the engine has replaced. */
-  void tick() {
-    if (withReader && ++ticks > LargeReplies.TICKS_MAX) {
-      drop();
-    } else if (lock.tryLock()) {
-      try {
-        if (reading != null) {
-          reading.pause();
-        }
-      } finally {
-        unlock();
-      }
-    }
-  }
-
-  private <T> CompletableFuture<T> onThread(Supplier<T> work) {
-    return replies.threads().run(ticket, () -> whileOpen(work));
-  }
-
-  private <T> CompletableFuture<T> now(Supplier<T> work) {
-    return ThreadPool.supply(() -> whileOpen(work), Runnable::run);
-  }
-
-  /** Runs work that blocks, while the reply has its place. */
-  <T> CompletableFuture<T> onOwnThread(Supplier<T> work) {
-    return CompletableFuture.allOf().thenApplyAsync(forked -> work.get(), replies.tasks());
-  }
-
-  private <T> T whileOpen(Supplier<T> work) {
-    lock.lock();
-    try {
-      if (closed) {
-        throw closure();
-      }
-      return work.get();
-    } finally {
-      unlock();
-    }
-  }
-
-  private MetastoreException closure() {
-    return replies.isClosed()
-        ? MetastoreException.of(ErrorCode.STOPPED)
-        : MetastoreException.of(ErrorCode.CANCELED, "the reply was not read in time, or closed");
-  }
-
-  private void unlock() {
-    lock.unlock();
-    if (closed) {
-      close();
-    }
-  }
-
-  /** Returns a future that completes if the member ends the reply before its reader does. */
-  CompletableFuture<Void> dropped() {
-    return dropped;
-  }
-
-  @Override
-  public Flow flow() {
-    return ticket.flow();
-  }
-
-  @Override
-  public long heldBytes() {
-    return reserved.get() + (place == null ? 0 : place.heldBytes());
-  }
-
-  @Override
-  public boolean isStalled() {
-    boolean idle = withReader && !progressed;
-    progressed = false;
-    return idle && reader.isStalled();
-  }
-
-  @Override
-  public void drop() {
-    close();
-    dropped.complete(null);
-  }
-
-  /** Frees the views and the memory. Closing twice is harmless. */
+  /** Frees the views and the memory. Does not block. Closing twice is harmless. */
   @Override
   public void close() {
-    closed = true;
-    if (!lock.isHeldByCurrentThread() && lock.tryLock()) {
-      try {
-        lists.forEach(DeferredList::close);
-        release(reserved.get());
-        replies.remove(this);
-        leavePlace();
-      } finally {
-        lock.unlock();
-      }
-    }
+    held.close();
   }
 }

@@ -4,7 +4,8 @@
  * <p>A {@code ReplyCollector} puts the first records of a reply into its message. For the rest it
  * holds the view, and leaves a placeholder in the message, which is then called an outline. The
  * reply waits for a place in {@code LargeReplies}, and is read twice: once for its size, which gRPC
- * sends first, and once in pieces, as fast as the client receives them.
+ * sends first, and once in pieces, as fast as the client receives them. {@code HeldReply} owns its
+ * memory, its views and its place until it ends.
  *
  * <pre>
  *   range a..z    outline   kvs: a b c ⟨0⟩   count: 26

@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryPool;
+import io.metastore.api.memory.MemoryShare;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.fair.Ticket;
 import io.metastore.core.message.RangeRequest;
@@ -25,6 +27,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -41,7 +44,8 @@ final class CompetingListsTest {
   private final LargeReplies replies =
       new LargeReplies(
           Runnable::run,
-          new LargeReplies.Limits(MemoryPool.of(0), places, MemoryPool.of(0), 0, 64 << 20));
+          new LargeReplies.Limits(
+              MemoryPool.of(0), places, MemoryPool.of(0), MemoryPool.of(0), 0, 64 << 20));
   private final StoreRig rig;
   private final ReplicatedStore store;
 
@@ -78,6 +82,29 @@ final class CompetingListsTest {
     second.join().close();
     third.join().close();
     assertTrue(greedy.get(3).isDone());
+  }
+
+  @Test
+  void clientsThatLookAlikeGetAllSixPlacesOfABudgetAndKeepNobodyOut() {
+    for (int i = 0; i < 3; i++) {
+      var unused = rig.consensus.propose(Texts.put("l" + i, "v".repeat(1_000_000)), TIMEOUT);
+    }
+    MemoryBudget memory = new MemoryBudget(200 << 20);
+    try (LargeReplies six = new LargeReplies(Runnable::run, LargeReplies.Limits.of(memory))) {
+      ReplicatedStore member = rig.withLargeRequests(six, 64 << 20);
+      var alike =
+          IntStream.range(0, 7)
+              .mapToObj(i -> member.as(Identity.TRUSTED, Ticket.of("shop", i)))
+              .map(client -> client.openRange(ALL, TIMEOUT))
+              .toList();
+      assertEquals(6, alike.stream().filter(CompletableFuture::isDone).count());
+      member.openRange(ALL, TIMEOUT).resultNow().close();
+
+      alike.getLast().cancel(false);
+      alike.subList(0, 5).forEach(list -> list.join().close());
+      assertTrue(six.holdsViews(), "the list with the borrowed place");
+    }
+    assertEquals(0, memory.pool(MemoryShare.COMMON_HEAP).bytes());
   }
 
   @Test

@@ -80,7 +80,8 @@ final class ListPathTest {
     MemoryPool transfers = MemoryPool.of((long) places * PLACE_BYTES);
     pools.clear();
     pools.addAll(List.of(records, transfers));
-    return new LargeReplies.Limits(records, transfers, MemoryPool.of(0), SORT_BYTES, replyBytes);
+    return new LargeReplies.Limits(
+        records, transfers, MemoryPool.of(0), MemoryPool.of(0), SORT_BYTES, replyBytes);
   }
 
   private void limit(long recordBytes, int places, int replyBytes) {

@@ -69,7 +69,8 @@ final class ListPiecesTest {
           new LargeReplies(
               pool,
               Runnable::run,
-              new LargeReplies.Limits(records, turns, MemoryPool.of(0), MIB, 64 * MIB));
+              new LargeReplies.Limits(
+                  records, turns, MemoryPool.of(0), MemoryPool.of(0), MIB, 64 * MIB));
       ReplicatedStore store = rig.withLargeRequests(replies, 64 * MIB);
       for (int round = 0; round < 30; round++) {
         RangeRequest range =

@@ -41,8 +41,9 @@ public final class Workers {
    * @param timeout longest time for the response to one call
    */
   public Workers(Executor threads, Duration timeout, MemoryBudget memory) {
-    this.running =
-        new Places(MemoryPool.of(Math.clamp(memory.bytes() / HEAP_BYTES_EACH, 2, REQUESTS_MAX)), 1);
+    long places = Math.clamp(memory.bytes() / HEAP_BYTES_EACH, 2, REQUESTS_MAX);
+    // Nothing is borrowed, because no place here waits for a client.
+    this.running = new Places(MemoryPool.of(places), MemoryPool.of(0), 1);
     this.listBytesMax = memory.bytes(MemoryShare.REPLY) / LIST_COPIES;
     this.threads = threads;
     this.timeout = timeout;

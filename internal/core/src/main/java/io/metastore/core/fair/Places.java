@@ -5,12 +5,24 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryPool;
 import io.metastore.core.fair.FairQueue.Waiter;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Memory behind a {@link FairQueue}. A call waits for its place without a thread, and keeps it
- * until its work is done. Each caller leaves room, as {@link Holdings} says. Thread-safe.
+ * until its work is done. Each caller leaves room, as {@link Holdings} says.
+ *
+ * <p>Clients behind a proxy look like one caller, and a slow client keeps its place for minutes. So
+ * that room must not keep out a connection that has no place. Such a connection borrows the memory
+ * for a free place from a second pool, and the room stays:
+ *
+ * <pre>
+ *   six places   a a a a a -    a must leave the last one to other callers
+ *   borrowed               a    for a's sixth connection; its seventh waits
+ * </pre>
+ *
+ * <p>Thread-safe.
  */
 public final class Places {
   /** Memory that one call has, or waits for. */
@@ -20,6 +32,7 @@ public final class Places {
     private final CompletableFuture<Void> granted = new CompletableFuture<>();
     private final Waiter<Place> waiter;
     private volatile long heldBytes; // written under the lock
+    private boolean borrowed; // guarded by lock
 
     private Place(Flow flow, long bytes) {
       this.flow = flow;
@@ -38,10 +51,24 @@ public final class Places {
       return heldBytes;
     }
 
-    /** Any size fits into an empty pool, so no call waits for the holders of other pools. */
     private boolean fits() {
-      long spared = Math.ceilDiv(holdings.spared(flow), bytesMin) * bytesMin;
-      return pool.bytes() == 0 || pool.hasRoom(bytes + spared);
+      return leavesRoom() || canBorrow();
+    }
+
+    /** Any size fits into an empty pool, so no call waits for the holders of other pools. */
+    private boolean leavesRoom() {
+      return isEmpty() || pool.hasRoom(bytes + spared());
+    }
+
+    /** The lender keeps the room too, because the pool itself may have to borrow it there. */
+    private boolean canBorrow() {
+      return holdings.ofConnection(flow) == 0
+          && allHeld.get() + bytes <= pool.capacity()
+          && lender.hasRoom(bytes + spared());
+    }
+
+    private long spared() {
+      return Math.ceilDiv(holdings.spared(flow), bytesMin) * bytesMin;
     }
 
     /** Only a large call could starve. A small one must not block the room that it leaves. */
@@ -51,7 +78,8 @@ public final class Places {
 
     private void hold(long size) {
       queue.take(waiter);
-      pool.add(size - heldBytes);
+      (borrowed ? lender : pool).add(size - heldBytes);
+      allHeld.addAndGet(size - heldBytes);
       holdings.add(flow, size - heldBytes);
       heldBytes = size;
     }
@@ -73,7 +101,10 @@ public final class Places {
   }
 
   private final MemoryPool pool;
+  private final MemoryPool lender;
   private final long bytesMin;
+  // Size of the places in both pools. Changed under the lock.
+  private final AtomicLong allHeld = new AtomicLong();
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, like the fields below.
   private final FairQueue<Place> queue = new FairQueue<>();
@@ -82,8 +113,9 @@ public final class Places {
   private volatile boolean stopped; // never reset
 
   /** Creates places of at least a size, in a pool that nothing else uses. */
-  public Places(MemoryPool pool, long bytesMin) {
+  public Places(MemoryPool pool, MemoryPool lender, long bytesMin) {
     this.pool = pool;
+    this.lender = lender;
     this.bytesMin = bytesMin;
   }
 
@@ -111,6 +143,7 @@ public final class Places {
           return !queue.isEmpty();
         }
         Place place = next.item();
+        place.borrowed = !place.leavesRoom() && place.canBorrow();
         place.hold(place.bytes);
         if (place.bytes > bytesMin) {
           queue.charge(place.flow, place.bytes);
@@ -120,6 +153,11 @@ public final class Places {
       }
       next.item().granted.complete(null);
     }
+  }
+
+  /** Returns true if no call has a place. */
+  public boolean isEmpty() {
+    return allHeld.get() == 0;
   }
 
   /** Grants no more places. */

@@ -48,6 +48,7 @@ public final class LargeReplies implements AutoCloseable {
    *
    * @param records memory of all records that stay in memory
    * @param places memory of all places
+   * @param lender memory that places may borrow; see {@link Places}
    * @param messages memory of the replies that are built as one message
    * @param sortBytesMax memory of one sort that has a place
    * @param replyBytesMax size of the largest reply
@@ -55,6 +56,7 @@ public final class LargeReplies implements AutoCloseable {
   public record Limits(
       MemoryPool records,
       MemoryPool places,
+      MemoryPool lender,
       MemoryPool messages,
       long sortBytesMax,
       int replyBytesMax) {
@@ -63,6 +65,7 @@ public final class LargeReplies implements AutoCloseable {
       return new Limits(
           memory.pool(MemoryShare.LIST_RECORDS),
           memory.pool(MemoryShare.LIST_TURNS),
+          memory.pool(MemoryShare.COMMON_HEAP),
           memory.pool(MemoryShare.MESSAGES),
           SORT_FACTOR * memory.bytes(MemoryShare.RANGE_SORT),
           REPLY_BYTES_MAX);
@@ -94,7 +97,7 @@ public final class LargeReplies implements AutoCloseable {
   public LargeReplies(Executor threads, Executor tasks, Limits limits) {
     this.threads = new FairPool(threads);
     this.tasks = tasks;
-    this.places = new Places(limits.places(), ReplyCollector.PLACE_BYTES);
+    this.places = new Places(limits.places(), limits.lender(), ReplyCollector.PLACE_BYTES);
     this.limits = limits;
   }
 
@@ -143,7 +146,7 @@ public final class LargeReplies implements AutoCloseable {
 
   /** Returns true while a reply is read from a held view. */
   public boolean holdsViews() {
-    return limits.places().bytes() > 0;
+    return !places.isEmpty();
   }
 
   /** Drops the replies whose readers have had their time, and closes the cursors of the others. */

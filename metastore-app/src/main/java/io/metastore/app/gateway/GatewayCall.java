@@ -4,10 +4,8 @@ import com.google.protobuf.Message;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.metastore.app.grpc.ResponseWriter;
+import io.metastore.app.grpc.ServiceCall;
 import io.metastore.app.http.Backpressure;
 import io.metastore.app.http.HttpExchange;
 import io.metastore.app.http.HttpListener;
@@ -18,24 +16,22 @@ import io.metastore.core.reply.OpenResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Call of a gRPC method by an HTTP request or a WebSocket.
+ * Client of a {@link ServiceCall} that speaks JSON, over an HTTP request or a WebSocket.
  *
- * <p>As in gRPC, the service is called on the event loop, one method at a time, and sends its
- * responses from any thread, one at a time. A call with one response answers with a JSON object and
- * the HTTP status of the call; a large object is sent in chunks. Every other call begins its
- * response with the first message and sends one line for each.
+ * <p>A call with one response answers with a JSON object and the HTTP status of the call; a large
+ * object is sent in chunks. Every other call begins its response with the first message and sends
+ * one line for each.
  *
  * <p>The attributes of the call have the client's address, but no TLS session. So a client
  * certificate does not identify a user here, as in etcd: a proxy's certificate would speak for
  * everybody behind it.
  */
-final class GatewayCall<Q extends Message, R extends Message> extends ServerCall<Q, R>
-    implements HttpListener {
+final class GatewayCall<Q extends Message, R extends Message>
+    implements ServiceCall.QueueingReceiver<R>, HttpListener {
   /** Larger responses are encoded by the service's thread, so that the event loop is free. */
   private static final int LARGE_BYTES_MIN = 64 << 10;
 
@@ -48,91 +44,76 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
   private final GatewayMethod<Q, R> method;
   private final HttpExchange exchange;
   private final boolean webSocket;
-  private final AtomicBoolean closed = new AtomicBoolean();
+  private final ServiceCall<Q, R> call;
 
   // The event loop closes the call at a malformed request, while the service may send a message.
   private final ReentrantLock sending = new ReentrantLock();
   // Written by the thread that sends the first message.
   private volatile @Nullable HttpStream stream;
-  private volatile boolean cancelled;
   private volatile int readyThreshold = HttpStream.UNSENT_BYTES_MAX;
   // Belongs to the thread that responds.
   private @Nullable R response;
   // The event loop owns all fields below.
   private @Nullable JsonRequests<Q> requests;
-  private ServerCall.Listener<Q> service = new ServerCall.Listener<>() {};
-  private int requested;
-  private boolean halfClosed;
   private boolean refused;
 
-  /** Creates the call of an HTTP request. */
-  GatewayCall(GatewayMethod<Q, R> method, HttpExchange exchange, JsonRequests<Q> requests) {
+  /**
+   * Creates a call.
+   *
+   * @param webSocket takes the responses; null if the requests are in the body
+   */
+  GatewayCall(GatewayMethod<Q, R> method, HttpExchange exchange, @Nullable HttpStream webSocket) {
     this.method = method;
     this.exchange = exchange;
-    this.requests = requests;
-    this.webSocket = false;
-  }
-
-  /** Creates the call of a WebSocket. */
-  GatewayCall(GatewayMethod<Q, R> method, HttpExchange exchange, HttpStream messages) {
-    this.method = method;
-    this.exchange = exchange;
-
-    this.stream = messages;
-    this.webSocket = true;
+    this.stream = webSocket;
+    this.webSocket = webSocket != null;
+    if (webSocket == null) {
+      this.requests = new JsonRequests<>(method.prototype(), exchange.call().takeBody());
+    }
+    Attributes client =
+        Attributes.newBuilder()
+            .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, exchange.call().client().address())
+            .set(Outlet.KEY, exchange::outlet)
+            .build();
+    this.call = new ServiceCall<>(method.definition(), client, exchange.executor(), this);
   }
 
   /** Starts the call. */
   void start(Metadata headers) {
     exchange.listen(this);
-    service = method.definition().getServerCallHandler().startCall(this, headers);
+    call.start(headers);
   }
 
+  /** Parses only the requests that the service wants, because nothing counts the others. */
   @Override
-  public void request(int count) {
-    exchange
-        .executor()
-        .execute(
-            () -> {
-              requested += count;
-              deliver();
-            });
-  }
-
-  /** Passes requests to the service, as many as it wants. */
-  private void deliver() {
+  public void requestWanted() {
     try {
-      while (requested > 0 && !halfClosed && !closed.get()) {
+      while (call.wantsRequest()) {
         Q request = requests == null ? null : requests.next();
-        if (request != null) {
-          pass(request);
-        } else if (webSocket) {
+        if (request == null || method.takesOneRequest()) {
           dropRequests();
+        }
+        if (request == null && webSocket) {
           exchange.requestMessage();
           return;
         } else if (method.takesOneRequest()) {
-          pass(method.prototype()); // an empty body is an empty request
+          // An empty body is an empty request.
+          call.pass(request == null ? method.prototype() : request);
+          call.halfClose();
+        } else if (request == null) {
+          call.halfClose();
         } else {
-          halfClose();
+          call.pass(request);
         }
       }
     } catch (JsonRequests.MalformedException e) {
       refused = true;
-      halfClosed = true;
       sending.lock();
       try {
-        close(Status.INVALID_ARGUMENT.withDescription(e.getMessage()), new Metadata());
+        call.close(Status.INVALID_ARGUMENT.withDescription(e.getMessage()), new Metadata());
       } finally {
         sending.unlock();
       }
-    }
-  }
-
-  private void pass(Q request) {
-    requested--;
-    service.onMessage(request);
-    if (method.takesOneRequest()) {
-      halfClose();
     }
   }
 
@@ -143,21 +124,9 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
     }
   }
 
-  private void halfClose() {
-    halfClosed = true;
-    dropRequests();
-    service.onHalfClose();
-  }
-
-  @Override
-  public void message(byte[] message) {
-    requests = new JsonRequests<>(method.prototype(), message);
-    deliver();
-  }
-
   @Override
   public void ready() {
-    service.onReady();
+    call.ready();
   }
 
   @Override
@@ -167,13 +136,8 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
 
   @Override
   public void ended(boolean complete) {
-    if (complete && !refused) {
-      service.onComplete();
-    } else {
-      cancelled = true;
-      dropRequests();
-      service.onCancel();
-    }
+    dropRequests();
+    call.end(complete && !refused);
   }
 
   @Override
@@ -183,7 +147,7 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
   }
 
   @Override
-  public void setOnReadyThreshold(int bytes) {
+  public void setReadyThreshold(int bytes) {
     readyThreshold = bytes;
     HttpStream ofWebSocket = stream;
     if (ofWebSocket != null) {
@@ -192,22 +156,20 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
   }
 
   @Override
-  public boolean isCancelled() {
-    return cancelled;
+  public void message(byte[] ofWebSocket) {
+    requests = new JsonRequests<>(method.prototype(), ofWebSocket);
+    requestWanted();
   }
 
   @Override
-  public void sendHeaders(Metadata headers) {}
-
-  @Override
-  public void sendMessage(R message) {
+  public void message(R message) {
     if (method.sendsOneResponse()) {
       response = message;
       return;
     }
     sending.lock();
     try {
-      if (closed.get()) {
+      if (call.hasEnded()) {
         return;
       }
       if (message.getSerializedSize() <= WHOLE_LINE_BYTES_MAX) {
@@ -222,7 +184,8 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
     }
   }
 
-  private void sendLarge(OpenResponse<?> large, Backpressure client) throws IOException {
+  @Override
+  public void large(OpenResponse<?> large, Backpressure client) throws IOException {
     begin().write(out -> JsonWriter.message(large, out), client);
   }
 
@@ -237,10 +200,7 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
   }
 
   @Override
-  public void close(Status status, Metadata trailers) {
-    if (closed.getAndSet(true)) {
-      return; // the request was refused before
-    }
+  public void closed(Status status) {
     R message = response;
     response = null; // only the JSON waits for a slow client
     HttpStream begun = stream;
@@ -264,20 +224,5 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
 
   private static HttpReply ok(byte[] body) {
     return new HttpReply(Errors.HTTP_OK, HttpReply.JSON, body, Map.of());
-  }
-
-  @Override
-  public Attributes getAttributes() {
-    return Attributes.newBuilder()
-        .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, exchange.call().client().address())
-        .set(Outlet.QUEUES, true)
-        .set(Outlet.KEY, exchange::outlet)
-        .set(ResponseWriter.KEY, this::sendLarge)
-        .build();
-  }
-
-  @Override
-  public MethodDescriptor<Q, R> getMethodDescriptor() {
-    return method.descriptor();
   }
 }

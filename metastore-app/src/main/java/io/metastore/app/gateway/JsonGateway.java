@@ -1,6 +1,5 @@
 package io.metastore.app.gateway;
 
-import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
@@ -57,24 +56,13 @@ public final class JsonGateway implements Endpoint {
     if (method == null) {
       exchange.reply(Errors.reply(Status.NOT_FOUND.withDescription("Not Found")));
     } else if (exchange.asksForWebSocket()) {
-      serveWebSocket(exchange, method);
+      Metadata headers = CallMetadata.ofWebSocket(call);
+      new GatewayCall<>(method, exchange, exchange.webSocket(CallMetadata.BEARER, messageBytesMax))
+          .start(headers);
     } else if (!call.method().equals("POST")) {
       exchange.reply(Errors.reply(Status.UNIMPLEMENTED.withDescription("Method Not Allowed")));
     } else {
-      serve(exchange, method);
+      new GatewayCall<>(method, exchange, /* webSocket= */ null).start(CallMetadata.of(call));
     }
-  }
-
-  private <Q extends Message, R extends Message> void serve(
-      HttpExchange exchange, GatewayMethod<Q, R> method) {
-    JsonRequests<Q> requests = new JsonRequests<>(method.prototype(), exchange.call().takeBody());
-    new GatewayCall<>(method, exchange, requests).start(CallMetadata.of(exchange.call()));
-  }
-
-  private <Q extends Message, R extends Message> void serveWebSocket(
-      HttpExchange exchange, GatewayMethod<Q, R> method) {
-    Metadata headers = CallMetadata.ofWebSocket(exchange.call());
-    new GatewayCall<>(method, exchange, exchange.webSocket(CallMetadata.BEARER, messageBytesMax))
-        .start(headers);
   }
 }

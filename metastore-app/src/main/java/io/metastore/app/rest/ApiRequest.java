@@ -14,6 +14,7 @@ import io.metastore.app.account.Account;
 import io.metastore.app.account.CallOrigin;
 import io.metastore.app.audit.AuditedRequest;
 import io.metastore.app.auth.CertificateUser;
+import io.metastore.app.grpc.ServiceCall;
 import io.metastore.app.http.Backpressure;
 import io.metastore.app.http.HttpCall;
 import io.metastore.app.http.HttpExchange;

@@ -2,6 +2,7 @@ package io.metastore.app.rest;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import io.metastore.app.grpc.ServiceCall;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.http.Backpressure;
 import io.metastore.app.http.HttpReply;

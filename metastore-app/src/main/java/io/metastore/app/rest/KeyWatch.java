@@ -2,6 +2,7 @@ package io.metastore.app.rest;
 
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.app.grpc.ServiceCall;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
 import io.metastore.app.http.HttpReply;

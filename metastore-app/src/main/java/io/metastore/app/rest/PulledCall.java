@@ -4,6 +4,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.app.grpc.ServiceCall;
 import io.metastore.app.http.Backpressure;
 import io.metastore.core.reply.OpenResponse;
 import java.util.ArrayDeque;

@@ -1,4 +1,4 @@
-package io.metastore.app.rest;
+package io.metastore.app.grpc;
 
 import io.grpc.Attributes;
 import io.grpc.Metadata;
@@ -6,7 +6,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
-import io.metastore.app.grpc.ResponseWriter;
 import io.metastore.app.http.Backpressure;
 import io.metastore.app.http.Outlet;
 import io.metastore.core.reply.OpenResponse;
@@ -14,6 +13,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Call of a gRPC method of this server without a connection: messages are passed as objects. The
@@ -21,9 +21,9 @@ import java.util.concurrent.Executor;
  * thread. The call is open until the HTTP response has been sent, because the service counts what
  * clients have not received.
  */
-final class ServiceCall<Q, R> extends ServerCall<Q, R> {
-  /** Receiver of the responses. One method is called at a time. */
-  interface Receiver<R> {
+public final class ServiceCall<Q, R> extends ServerCall<Q, R> {
+  /** Client of a call. It gets the responses one at a time. */
+  public interface Receiver<R> {
     /** Takes a response. */
     void message(R message);
 
@@ -38,6 +38,9 @@ final class ServiceCall<Q, R> extends ServerCall<Q, R> {
     /** Called instead of {@link #closed}, or beside it, if the request ends before the call. */
     default void abandoned() {}
 
+    /** Called on the event loop when the service wants a request that was not sent yet. */
+    default void requestWanted() {}
+
     /** Returns true if a response can be taken now without piling up. */
     default boolean isReady() {
       return true;
@@ -45,7 +48,7 @@ final class ServiceCall<Q, R> extends ServerCall<Q, R> {
   }
 
   /** Receiver that queues the responses that it gets while it is not ready. */
-  interface QueueingReceiver<R> extends Receiver<R> {
+  public interface QueueingReceiver<R> extends Receiver<R> {
     /** Sets the unsent bytes from which it is not ready. Called before the first response. */
     void setReadyThreshold(int bytes);
   }
@@ -54,10 +57,10 @@ final class ServiceCall<Q, R> extends ServerCall<Q, R> {
   private final Attributes attributes;
   private final Executor loop;
   private final Receiver<R> receiver;
-  private volatile boolean closed; // never reset
+  private final AtomicBoolean closed = new AtomicBoolean(); // never reset
   private volatile boolean cancelled; // never reset
   // The event loop owns all fields below.
-  private final Queue<Q> unsent = new ArrayDeque<>();
+  private final Queue<Q> unsent = new ArrayDeque<>(1);
   private ServerCall.Listener<Q> service = new ServerCall.Listener<>() {};
   private boolean complete;
   private boolean halfClosed;
@@ -69,7 +72,7 @@ final class ServiceCall<Q, R> extends ServerCall<Q, R> {
    * @param attributes attributes of the client's connection
    * @param loop runs tasks one after the other
    */
-  ServiceCall(
+  public ServiceCall(
       ServerMethodDefinition<Q, R> method,
       Attributes attributes,
       Executor loop,
@@ -85,12 +88,12 @@ final class ServiceCall<Q, R> extends ServerCall<Q, R> {
   }
 
   /** Starts the call. Called on the event loop. */
-  void start(Metadata headers) {
+  public void start(Metadata headers) {
     service = method.getServerCallHandler().startCall(this, headers);
   }
 
   /** Sends a request. */
-  void send(Q request) {
+  public void send(Q request) {
     loop.execute(
         () -> {
           unsent.add(request);
@@ -99,7 +102,7 @@ final class ServiceCall<Q, R> extends ServerCall<Q, R> {
   }
 
   /** Sends the last request. */
-  void sendLast(Q request) {
+  public void sendLast(Q request) {
     send(request);
     loop.execute(
         () -> {
@@ -118,24 +121,43 @@ final class ServiceCall<Q, R> extends ServerCall<Q, R> {
   }
 
   private void deliver() {
-    while (requested > 0 && !unsent.isEmpty() && !hasEnded()) {
-      requested--;
-      service.onMessage(unsent.remove());
+    while (wantsRequest() && !unsent.isEmpty()) {
+      pass(unsent.remove());
     }
-    if (complete && unsent.isEmpty() && !halfClosed && !hasEnded()) {
+    if (complete && unsent.isEmpty()) {
+      halfClose();
+    } else if (wantsRequest()) {
+      receiver.requestWanted();
+    }
+  }
+
+  /** Returns true if the service waits for a request. Called on the event loop. */
+  public boolean wantsRequest() {
+    return requested > 0 && !halfClosed && !hasEnded();
+  }
+
+  /** Gives the service a request that it wants. Called on the event loop. */
+  public void pass(Q request) {
+    requested--;
+    service.onMessage(request);
+  }
+
+  /** Tells the service that no request follows. Called on the event loop. */
+  public void halfClose() {
+    if (!halfClosed && !hasEnded()) {
       halfClosed = true;
       service.onHalfClose();
     }
   }
 
   /** Tells the service that the client can take more responses. Called on the event loop. */
-  void ready() {
+  public void ready() {
     service.onReady();
   }
 
   /** Tells the service that the HTTP response has ended. Called on the event loop. */
-  void end(boolean sent) {
-    if (sent && closed) {
+  public void end(boolean sent) {
+    if (sent && closed.get()) {
       service.onComplete();
     } else {
       cancelled = true;
@@ -145,8 +167,8 @@ final class ServiceCall<Q, R> extends ServerCall<Q, R> {
   }
 
   /** Returns true if the service or the client has ended the call. */
-  boolean hasEnded() {
-    return closed || cancelled;
+  public boolean hasEnded() {
+    return closed.get() || cancelled;
   }
 
   @Override
@@ -176,8 +198,10 @@ final class ServiceCall<Q, R> extends ServerCall<Q, R> {
 
   @Override
   public void close(Status status, Metadata trailers) {
-    closed = true;
-    receiver.closed(status);
+    // The gateway closes a call at a malformed request, and the service may do so too.
+    if (!closed.getAndSet(true)) {
+      receiver.closed(status);
+    }
   }
 
   @Override

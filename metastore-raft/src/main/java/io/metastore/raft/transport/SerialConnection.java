@@ -91,11 +91,6 @@ public final class SerialConnection extends AbstractInterruptibleChannel {
     return answer.answer();
   }
 
-  /** Sends a request that has no answer. */
-  public void tell(RequestKind kind, byte[] body) throws IOException {
-    frames().write(Frame.request(kind, ++calls, body));
-  }
-
   @Override
   protected void implCloseChannel() {
     channel.close();

@@ -278,7 +278,6 @@ class PeerLinkTest {
   @Test
   void aSerialConnectionCarriesOneRequestAtATime() throws Exception {
     try (SerialConnection connection = new SerialConnection(address, end(CLIENT), LONG, LONG)) {
-      connection.tell(RequestKind.COMMIT, new byte[] {1});
       assertArrayEquals(new byte[] {2}, connection.ask(RequestKind.APPEND, new byte[] {2}));
       assertEquals(SERVER, connection.peer());
       handler = (from, kind, body) -> CompletableFuture.failedFuture(new IOException("no"));

@@ -82,12 +82,15 @@ final class PeerTlsTest {
 
   private static byte[] send(RequestKind kind, LocalPeer client) throws IOException {
     PeerAddress address = PeerAddress.anyMemberAt("127.0.0.1:" + listener.address().getPort());
-    try (SerialConnection connection = new SerialConnection(address, client, LONG, LONG)) {
-      if (kind.isAnswered()) {
-        return connection.ask(kind, new byte[] {1});
+    try (PeerChannel channel = client.transport().channel(address, client)) {
+      Greeting unused = Dialer.open(channel, address, client, LONG, LONG);
+      channel.setReadTimeout(LONG);
+      if (!kind.isAnswered()) {
+        channel.write(Frame.request(kind, 1, new byte[0]));
       }
-      connection.tell(kind, new byte[0]);
-      return connection.ask(RequestKind.QUESTION, new byte[] {1});
+      RequestKind asked = kind.isAnswered() ? kind : RequestKind.QUESTION;
+      channel.write(Frame.request(asked, 2, new byte[] {1}));
+      return channel.read().answer();
     }
   }
 

@@ -89,11 +89,6 @@ public record KeyHistory(List<Version> versions, long next, long oldestRevision)
     return new KeyHistory(versions, 0, oldest);
   }
 
-  /** Returns true if compaction has removed revisions, in which the key may have changed. */
-  public boolean isCompacted() {
-    return oldestRevision > 1;
-  }
-
   /**
    * Returns the oldest revision that can be read: that of the last compaction, or 1.
    *

@@ -15,6 +15,7 @@ import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.options.DescriptorShares;
 import io.metastore.raft.transport.Greeting;
+import io.metastore.raft.transport.Lane;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerAddress;
 import io.metastore.raft.transport.PeerLink;
@@ -181,10 +182,15 @@ final class GrpcTransportTest {
   }
 
   @Test
-  void theReplyToACommitIsNotTakenForThatToEntries() throws IOException {
-    SerialConnection connection = ends.connect(ends.grpc(CLIENT));
+  void theReplyToACommitIsNotTakenForThatToEntries() throws Exception {
+    ScopeTimer timer = ScopeTimer.start(ends.keep(TaskScope.open("test")));
+    PeerLink link = ends.keep(new PeerLink("test", ends.grpc(CLIENT), timer, LONG));
+    var connection = link.connection(ends.address(), Lane.ENTRIES);
     connection.tell(RequestKind.COMMIT, request(RequestKind.COMMIT, CALL - 1, 0));
-    assertAnswered(connection, RequestKind.APPEND, request(RequestKind.APPEND));
+    byte[] entries = request(RequestKind.APPEND);
+    assertArrayEquals(
+        answer(CLIENT, RequestKind.APPEND, entries).join(),
+        connection.ask(RequestKind.APPEND, entries, LONG).get());
     assertEquals(2, served.size());
   }
 

@@ -22,10 +22,16 @@ import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.reply.ReplyReader;
 import io.metastore.core.task.ThreadPool;
+import io.metastore.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -105,6 +111,47 @@ final class CompetingListsTest {
       assertTrue(six.holdsViews(), "the list with the borrowed place");
     }
     assertEquals(0, memory.pool(MemoryShare.COMMON_HEAP).bytes());
+  }
+
+  @Test
+  void aCrowdThatLeavesAtAnyStepNeedsOneListThreadAndLeavesNothingHeld() throws Exception {
+    MemoryPool records = MemoryPool.of(1 << 20);
+    MemoryPool lender = MemoryPool.of(16 << 20);
+    var limits = new LargeReplies.Limits(records, places, lender, MemoryPool.of(0), 0, 64 << 20);
+    try (ThreadPool thread = new ThreadPool("list", 1, 1000);
+        ExecutorService tasks = Executors.newVirtualThreadPerTaskExecutor();
+        LargeReplies shared = new LargeReplies(thread, tasks, limits)) {
+      ReplicatedStore member = rig.withLargeRequests(shared, 64 << 20);
+      List<Future<?>> clients = new ArrayList<>();
+      for (int seed = 0; seed < 40; seed++) {
+        MetadataStore client = member.as(Identity.TRUSTED, Ticket.of("proxy", seed));
+        Random random = new Random(seed);
+        clients.add(tasks.submit(() -> random.ints(10, 0, 4).forEach(step -> leave(client, step))));
+      }
+      for (Future<?> client : clients) {
+        shared.tick();
+        client.get(1, TimeUnit.MINUTES);
+      }
+      Await.until(
+          "all memory is free",
+          () -> Stream.of(records, places, lender).allMatch(pool -> pool.bytes() == 0));
+    }
+  }
+
+  /** Leaves a list before its response, before its records, among them, or after them. */
+  private static void leave(MetadataStore client, int step) {
+    var list = client.openRange(ALL, TIMEOUT);
+    if (step == 0 && list.cancel(false)) {
+      return;
+    }
+    try (var response = list.join()) {
+      if (step == 2) {
+        response.next(response.outline().getKvsList().getLast()).join();
+        var unused = response.whole();
+      } else if (step == 3) {
+        assertEquals(KEYS, response.whole().join().getKvsCount());
+      }
+    }
   }
 
   @Test

@@ -223,6 +223,12 @@ final class TlsIT {
       assertTrue(etcdctl(root, "--user=alice:secret", "get", "user").contains("permission denied"));
       assertEquals("0 1", http(root, "/kv/user"));
       assertTrue(http(alice, "/kv/user").contains("403"));
+      // The JSON gateway takes no user from a certificate.
+      for (String version : List.of("--http1.1", "--http2")) {
+        String answer =
+            http(root, "/v3/kv/range", version, "--no-fail", "--data", "{\"key\":\"dXNlcg==\"}");
+        assertTrue(answer.contains("user name is empty"), answer);
+      }
       // A browser sends the user's certificate for any page.
       String foreign = http(root, "/kv/user", "--header", "Origin: https://evil.example");
       assertTrue(foreign.contains("401"), foreign);

@@ -48,6 +48,7 @@ public final class LargeReplies implements AutoCloseable {
    *
    * @param records memory of all records that stay in memory
    * @param places memory of all places
+   * @param lender memory that places may borrow; see {@link Places}
    * @param messages memory of the replies that are built as one message
    * @param sortBytesMax memory of one sort that has a place
    * @param replyBytesMax size of the largest reply
@@ -55,6 +56,7 @@ public final class LargeReplies implements AutoCloseable {
   public record Limits(
       MemoryPool records,
       MemoryPool places,
+      MemoryPool lender,
       MemoryPool messages,
       long sortBytesMax,
       int replyBytesMax) {
@@ -63,6 +65,7 @@ public final class LargeReplies implements AutoCloseable {
       return new Limits(
           memory.pool(MemoryShare.LIST_RECORDS),
           memory.pool(MemoryShare.LIST_TURNS),
+          memory.pool(MemoryShare.COMMON_HEAP),
           memory.pool(MemoryShare.MESSAGES),
           SORT_FACTOR * memory.bytes(MemoryShare.RANGE_SORT),
           REPLY_BYTES_MAX);
@@ -75,7 +78,7 @@ public final class LargeReplies implements AutoCloseable {
   private final Places places;
   private final SlowReaders slowReaders = new SlowReaders();
   // Replies that have asked for a place, or are with their readers.
-  private final Set<ReplyCollector> open = ConcurrentHashMap.newKeySet();
+  private final Set<HeldReply> open = ConcurrentHashMap.newKeySet();
   // True if a reply has found no memory for its first records since the last tick.
   private final AtomicBoolean recordsLacked = new AtomicBoolean();
   private volatile boolean closed; // never reset
@@ -94,7 +97,7 @@ public final class LargeReplies implements AutoCloseable {
   public LargeReplies(Executor threads, Executor tasks, Limits limits) {
     this.threads = new FairPool(threads);
     this.tasks = tasks;
-    this.places = new Places(limits.places(), ReplyCollector.PLACE_BYTES);
+    this.places = new Places(limits.places(), limits.lender(), ReplyCollector.PLACE_BYTES);
     this.limits = limits;
   }
 
@@ -130,12 +133,12 @@ public final class LargeReplies implements AutoCloseable {
     return places;
   }
 
-  void add(ReplyCollector reply) {
+  void add(HeldReply reply) {
     open.add(reply);
     slowReaders.add(reply);
   }
 
-  void remove(ReplyCollector reply) {
+  void remove(HeldReply reply) {
     if (open.remove(reply)) {
       slowReaders.remove(reply);
     }
@@ -143,14 +146,14 @@ public final class LargeReplies implements AutoCloseable {
 
   /** Returns true while a reply is read from a held view. */
   public boolean holdsViews() {
-    return limits.places().bytes() > 0;
+    return !places.isEmpty();
   }
 
   /** Drops the replies whose readers have had their time, and closes the cursors of the others. */
   public void tick() {
     boolean placesLack = places.grant(); // other pools may have freed memory
     slowReaders.check(recordsLacked.getAndSet(false) || placesLack);
-    open.forEach(ReplyCollector::tick);
+    open.forEach(HeldReply::tick);
   }
 
   /** Drops all replies, and later ones. Their views are closed when their running reads end. */
@@ -158,6 +161,6 @@ public final class LargeReplies implements AutoCloseable {
   public void close() {
     closed = true;
     places.stop();
-    open.forEach(ReplyCollector::drop);
+    open.forEach(HeldReply::drop);
   }
 }

@@ -191,12 +191,9 @@ final class PowerCluster implements AutoCloseable {
     assertEquals(1, Set.copyOf(hashes).size(), "the members differ: " + hashes);
     for (String name : processes.names()) {
       // A repair would hide what the cut has done.
-      if (cut.phase() != PowerPhase.REPAIR || !name.equals(VICTIM)) {
-        String log = processes.process(name).errors();
-        assertFalse(
-            log.contains("is damaged") || log.contains("damaged entries"),
-            name + " has found damage");
-      }
+      String log = processes.process(name).errors();
+      boolean damaged = log.contains("is damaged") || log.contains("damaged entries");
+      assertFalse(damaged, name + " has found damage");
     }
   }
 

@@ -191,9 +191,12 @@ final class PowerCluster implements AutoCloseable {
     assertEquals(1, Set.copyOf(hashes).size(), "the members differ: " + hashes);
     for (String name : processes.names()) {
       // A repair would hide what the cut has done.
-      String log = processes.process(name).errors();
-      boolean damaged = log.contains("is damaged") || log.contains("damaged entries");
-      assertFalse(damaged, name + " has found damage");
+      if (cut.phase() != PowerPhase.REPAIR || !name.equals(VICTIM)) {
+        String log = processes.process(name).errors();
+        assertFalse(
+            log.contains("is damaged") || log.contains("damaged entries"),
+            name + " has found damage");
+      }
     }
   }
 

@@ -38,6 +38,11 @@ enum PowerPhase {
       "rename data/current-store.tmp, sync data",
       "rename data/current-store.tmp, unlink */log_*",
       "rename data/current-store.tmp, unlink data/store/*"),
+  REPAIR(
+      "sync data/incoming/*.sst",
+      "rename data/current-store.tmp",
+      "rename data/current-store.tmp, sync data",
+      "rename data/store"),
   RESTORE(
       "rename data/unfinished-restore.tmp",
       "sync data/temporary/*.sst",
@@ -76,6 +81,7 @@ enum PowerPhase {
       case FLUSH -> new PowerStorePhases(cluster).flush();
       case PURGE -> new PowerStorePhases(cluster).purge();
       case INSTALLATION -> new PowerStorePhases(cluster).installation();
+      case REPAIR -> new PowerStorePhases(cluster).repair();
       case RESTORE -> new PowerBackupPhases(cluster).restore();
       case BACKUP -> new PowerBackupPhases(cluster).backup();
       case SCHEDULE -> new PowerBackupPhases(cluster).schedule();

@@ -4,6 +4,8 @@ import io.grpc.StatusRuntimeException;
 import io.metastore.testkit.TestThread;
 import io.metastore.testkit.history.Action;
 import java.io.File;
+import java.io.RandomAccessFile;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,6 +21,8 @@ record PowerStorePhases(PowerCluster cluster) {
 
   /** Puts of a MiB that fill a segment of the log. */
   private static final int SEGMENT_PUTS = 17;
+
+  private static final int BULK_KEYS = 10;
 
   void firstStart() throws Exception {
     cluster.create(1);
@@ -81,6 +85,38 @@ record PowerStorePhases(PowerCluster cluster) {
     cluster.arm();
     cluster.launch();
     cluster.cut();
+  }
+
+  /** The final check reads the damaged block, so it waits until a repair has succeeded. */
+  void repair() throws Exception {
+    cluster.create(3);
+    cluster.start();
+    for (int i = 0; i < BULK_KEYS; i++) {
+      cluster.load().put(cluster.client(VICTIM), "bulk/" + i, 100_000);
+    }
+    // Leaves nothing to merge, because a merge that meets damage stops the member.
+    cluster.client(VICTIM).defragment();
+    cluster.processes().stop(VICTIM);
+    try (RandomAccessFile file = new RandomAccessFile(largestFile(), "rws")) {
+      file.seek(file.length() / 2);
+      file.writeLong(-1);
+    }
+    cluster.arm();
+    cluster.start();
+    cluster.write();
+    cluster.await(
+        "a read of the damaged block",
+        () -> {
+          cluster
+              .client(VICTIM)
+              .run("bulk/" + cluster.random().nextInt(BULK_KEYS), new Action.Get());
+          return cluster.processes().process(VICTIM).errors().contains("is damaged");
+        });
+    cluster.cut();
+  }
+
+  private File largestFile() {
+    return list(VICTIM, "data/store").max(Comparator.comparingLong(File::length)).orElseThrow();
   }
 
   private Stream<File> list(String name, String folder) {

@@ -94,7 +94,8 @@ record PowerStorePhases(PowerCluster cluster) {
     for (int i = 0; i < BULK_KEYS; i++) {
       cluster.load().put(cluster.client(VICTIM), "bulk/" + i, 100_000);
     }
-    // The only flush. More files would be merged, and a merge that meets damage stops the member.
+    // Leaves nothing to merge, because a merge that meets damage stops the member.
+    cluster.client(VICTIM).defragment();
     cluster.processes().stop(VICTIM);
     try (RandomAccessFile file = new RandomAccessFile(largestFile(), "rws")) {
       file.seek(file.length() / 2);

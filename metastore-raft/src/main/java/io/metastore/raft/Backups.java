@@ -78,9 +78,14 @@ record Backups(List<BackupPlan> plans) {
                       name -> hasDeparted(node, name),
                       node.upkeep.clientSnapshots()::writeNow),
                   options.metrics());
-      new ScheduledSnapshots(
-              plan, layout, timeout -> current(node, timeout), node.replication.clock())
-          .start(node.lifecycle.scope());
+      var schedule =
+          new ScheduledSnapshots(
+              plan, layout, timeout -> current(node, timeout), node.replication.clock());
+      if (plan.isArchive()) {
+        // The next leader would begin the same snapshot, and slow its own disk down too.
+        node.guards.handover().tolerateSlownessWhile(schedule::isSaving);
+      }
+      schedule.start(node.lifecycle.scope());
     }
   }
 

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -103,5 +104,18 @@ final class SlowDiskIT {
     cluster.stop(cluster.follower());
     slow.add(cluster.node(cluster.leader()));
     assertHandoversStayAt(0);
+  }
+
+  @Test
+  void theLeaderStaysUntilItsOwnWorkOnTheDiskHasEnded() throws Exception {
+    AtomicBoolean working = new AtomicBoolean(true);
+    cluster
+        .nodes()
+        .forEach(node -> ((RaftNode) node).guards.handover().tolerateSlownessWhile(working::get));
+    RaftNode leader = (RaftNode) cluster.node(cluster.leader());
+    slow.add(leader);
+    assertHandoversStayAt(0);
+    working.set(false);
+    TestCluster.until("it follows", () -> !leader.replication.log().status().isLeader());
   }
 }

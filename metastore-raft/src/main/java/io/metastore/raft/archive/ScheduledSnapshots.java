@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A snapshot waits for a linearizable read. A member that is cut off, or has not caught up,
  * would otherwise displace good snapshots by old or empty ones.
  *
- * <p>Only the task uses the fields.
+ * <p>Only the task writes the fields.
  */
 public final class ScheduledSnapshots {
   private static final Duration TICK = Duration.ofMillis(250);
@@ -53,6 +53,8 @@ public final class ScheduledSnapshots {
   private Instant latest = Instant.MIN;
   // Beginning of a wait for a linearizable read that has not been reported; null without one.
   private @Nullable Instant waitingSince;
+
+  private volatile boolean saving;
 
   /**
    * Creates the task without starting it.
@@ -126,7 +128,7 @@ public final class ScheduledSnapshots {
         }
         layout.removeOld(now);
         Instant begun = clock.instant();
-        layout.save(begun);
+        save(begun);
         next = plan.snapshotAfter(begun);
         layout.removeOld(begun);
       }
@@ -140,6 +142,20 @@ public final class ScheduledSnapshots {
       next = Collections.min(List.of(now.plus(pause), plan.snapshotAfter(now)));
       layout.failed(e instanceof IOException io ? io : new IOException(e.getMessage(), e), next);
     }
+  }
+
+  private void save(Instant begun) throws IOException {
+    saving = true;
+    try {
+      layout.save(begun);
+    } finally {
+      saving = false;
+    }
+  }
+
+  /** Returns true while a snapshot is being saved. Thread-safe. */
+  public boolean isSaving() {
+    return saving;
   }
 
   /**

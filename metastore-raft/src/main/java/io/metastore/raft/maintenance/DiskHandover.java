@@ -24,6 +24,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,6 +62,9 @@ public final class DiskHandover {
   // Written by the guard's task.
   private volatile HandoverPause pause = HandoverPause.none(System.nanoTime());
 
+  // Set while the member starts.
+  private volatile BooleanSupplier slownessTolerated = () -> false;
+
   // Used by the guard's task only.
   private long askAgainNanos = System.nanoTime();
 
@@ -96,12 +100,20 @@ public final class DiskHandover {
           DiskQuestion.newBuilder().setLooks(slow).setSlowLooks(slow).setStalled(true).build();
       Set<Long> faster = fasterVoters(question, blocked.dividedBy(PROBE_FACTOR), 1, limit);
       parts.membership().transferLeadership(limit, faster::contains);
-    } else if (evidence.isPresent() && !isPaused() && now - askAgainNanos >= 0) {
+    } else if (evidence.isPresent()
+        && !isPaused()
+        && !slownessTolerated.getAsBoolean()
+        && now - askAgainNanos >= 0) {
       askAgainNanos = now + limit.toNanos();
       int span = evidence.getAsInt();
       leaveSlowDisk(
           DiskQuestion.newBuilder().setLooks(span).setSlowLooks(looks.among(span)).build(), limit);
     }
+  }
+
+  /** Keeps the leadership despite a slow disk during work that would move with the leadership. */
+  public void tolerateSlownessWhile(BooleanSupplier working) {
+    slownessTolerated = working;
   }
 
   /** Returns true while this member takes part in no handover, except for a stall. */
@@ -119,6 +131,7 @@ public final class DiskHandover {
     Map<Long, Long> matched = parts.ratis().followers().matchIndex();
     faster.removeIf(voter -> matched.getOrDefault(voter, -1L) < committed);
     if (faster.size() >= quorum) {
+      // Also if the transfer fails, because each attempt holds the writes up.
       pause = pause.next(System.nanoTime());
       LogLine.warn(LOG)
           .addKeyValue("name", name)

@@ -17,7 +17,6 @@ import io.metastore.app.grpc.stub.OverviewGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.Compare;
-import io.metastore.core.message.DefragmentRequest;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.HashKVRequest;
 import io.metastore.core.message.HashKVResponse;
@@ -136,14 +135,6 @@ final class MemberClient implements AutoCloseable {
             .withDeadlineAfter(20 * DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
             .compact(
                 CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
-  }
-
-  /** Has the member merge all files of its store. */
-  void defragment() {
-    var unused =
-        maintenance()
-            .withDeadlineAfter(20 * DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
-            .defragment(DefragmentRequest.getDefaultInstance());
   }
 
   /** Returns the stub for the watch service, without a deadline. */

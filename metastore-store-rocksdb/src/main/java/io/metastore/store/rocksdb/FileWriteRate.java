@@ -14,7 +14,8 @@ import org.rocksdb.RateLimiter;
  * limit is too low for minutes when the load rises.
  *
  * <p>Under a light load the rate is low enough for a small cloud volume. It is higher while much
- * waits to be merged, and for a flush that no commit competes with.
+ * waits to be merged, and at the beginning of a flush. Only commits lower it, so an idle store
+ * flushes promptly.
  *
  * <p>Thread-safe; {@link #addCommit} belongs to the committing thread.
  */
@@ -79,7 +80,7 @@ final class FileWriteRate {
     }
   }
 
-  /** Called before a flush that somebody waits for. Further commits lower the rate again. */
+  /** Called before a flush, which somebody may wait for. Further commits lower the rate again. */
   void hurry() {
     change(rate -> Math.max(rate, BYTES_PER_SECOND_PROMPT));
   }

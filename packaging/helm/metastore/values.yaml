@@ -44,6 +44,7 @@ settings:
   # archive-dir: s3://bucket/prefix?region=eu-west-1
 
 # The heap and the caches follow the memory limit, which is at least 384Mi.
+# Half a CPU serves 150 writes per second. Set no CPU limit below 1: a new member needs more while it compiles its code.
 resources:
   requests:
     cpu: 500m

@@ -30,7 +30,7 @@ class StaleReadIT {
 
   @Test
   void aReplacedLeaderAnswersNoReadFromItsOldData() throws Exception {
-    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 3)) {
       for (int round = 0; round < 2; round++) {
         String leader = cluster.leader();
         Node replaced = cluster.node(leader);

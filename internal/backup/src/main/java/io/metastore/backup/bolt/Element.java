@@ -9,7 +9,8 @@ import java.nio.ByteOrder;
  * @param link in a branch page, the page that begins with the key; in a leaf page, the element's
  *     flags
  * @param valueBytes size of the value
- * @param value empty if only the size is needed, and in a branch page
+ * @param value empty if only the size is needed, and in a branch page. In a sorter, it may be a
+ *     shorter reference to the value
  */
 @SuppressWarnings("ArrayRecordComponent")
 record Element(long link, byte[] key, int valueBytes, byte[] value) {

@@ -9,8 +9,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,13 +36,9 @@ final class EntrySorter implements Closeable {
   private static final int READ_BUFFER_BYTES_MAX = 1 << 18;
   private static final int READ_BUFFER_BYTES_MIN = 1 << 12;
 
-  /** Entry in memory. Nothing compares entries, so the arrays are not wrapped. */
-  @SuppressWarnings("ArrayRecordComponent")
-  private record Entry(byte[] key, int valueBytes, byte[] value) {}
-
   private final Path directory;
   private final long memoryMax;
-  private final List<Entry> memory = new ArrayList<>();
+  private final List<Element> memory = new ArrayList<>();
   private long memoryBytes;
   private @Nullable TemporaryFile file;
   // Position in the file after each run.
@@ -63,7 +61,7 @@ final class EntrySorter implements Closeable {
    * @param value the value, or a shorter reference to it
    */
   void add(byte[] key, int valueBytes, byte[] value) throws IOException {
-    memory.add(new Entry(key, valueBytes, value));
+    memory.add(new Element(0, key, valueBytes, value));
     memoryBytes += ENTRY_OVERHEAD_BYTES + key.length + value.length;
     if (memoryBytes > memoryMax) {
       writeRun();
@@ -80,7 +78,7 @@ final class EntrySorter implements Closeable {
   }
 
   private void sortMemory() {
-    memory.sort(Comparator.comparing(Entry::key, Arrays::compareUnsigned));
+    memory.sort(Comparator.comparing(Element::key, Arrays::compareUnsigned));
   }
 
   private void writeRun() throws IOException {
@@ -91,7 +89,7 @@ final class EntrySorter implements Closeable {
     }
     sortMemory();
     DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to, WRITE_BUFFER_BYTES));
-    for (Entry entry : memory) {
+    for (Element entry : memory) {
       out.writeInt(entry.key().length);
       out.writeInt(entry.valueBytes());
       out.writeInt(entry.value().length);
@@ -107,20 +105,33 @@ final class EntrySorter implements Closeable {
   /**
    * Returns all entries in the order of their keys. Call after {@link #finish}, any number of
    * times.
+   *
+   * @param withValues false if only the sizes of the values are needed
    */
-  EntryCursor read() throws IOException {
+  EntryCursor read(boolean withValues) throws IOException {
     TemporaryFile from = file;
     if (from == null) {
-      return new MemoryRun();
+      Iterator<Element> sorted = memory.iterator();
+      return () -> sorted.hasNext() ? sorted.next() : null;
     }
     int buffer = Math.clamp(memoryMax / ends.size(), READ_BUFFER_BYTES_MIN, READ_BUFFER_BYTES_MAX);
-    Merge merge = new Merge();
+    Queue<FileRun> runs =
+        new PriorityQueue<>(Comparator.comparing(FileRun::key, Arrays::compareUnsigned));
     long start = 0;
     for (long end : ends) {
-      merge.add(new FileRun(from.channel(), start, end, buffer));
+      runs.add(new FileRun(from.channel(), start, end, buffer));
       start = end;
     }
-    return merge;
+    return () -> runs.isEmpty() ? null : takeLowest(runs, withValues);
+  }
+
+  private static Element takeLowest(Queue<FileRun> runs, boolean withValue) throws IOException {
+    FileRun lowest = runs.remove();
+    Element entry = lowest.take(withValue);
+    if (lowest.next()) {
+      runs.add(lowest);
+    }
+    return entry;
   }
 
   @Override
@@ -128,78 +139,6 @@ final class EntrySorter implements Closeable {
     memory.clear();
     if (file != null) {
       file.close();
-    }
-  }
-
-  /** The entries in memory, after they were sorted. */
-  private final class MemoryRun implements EntryCursor {
-    private int index = -1;
-
-    @Override
-    public boolean next() {
-      index++;
-      return index < memory.size();
-    }
-
-    @Override
-    public byte[] key() {
-      return memory.get(index).key();
-    }
-
-    @Override
-    public int valueBytes() {
-      return memory.get(index).valueBytes();
-    }
-
-    @Override
-    public byte[] value() {
-      return memory.get(index).value();
-    }
-  }
-
-  /** Merge of all runs. */
-  private static final class Merge implements EntryCursor {
-    private final PriorityQueue<EntryCursor> runs =
-        new PriorityQueue<>(Comparator.comparing(EntryCursor::key, Arrays::compareUnsigned));
-
-    // The run with the current entry, which is not in the queue. Null before the first entry.
-    private @Nullable EntryCursor at;
-
-    void add(EntryCursor run) throws IOException {
-      if (run.next()) {
-        runs.add(run);
-      }
-    }
-
-    @Override
-    public boolean next() throws IOException {
-      if (at != null) {
-        add(at);
-      }
-      at = runs.poll();
-      return at != null;
-    }
-
-    private EntryCursor at() {
-      if (at == null) {
-        throw new IllegalStateException("the merge is not at an entry");
-      }
-      return at;
-    }
-
-    @Override
-    public byte[] key() {
-      return at().key();
-    }
-
-    @Override
-    public int valueBytes() {
-      return at().valueBytes();
-    }
-
-    @Override
-    public byte[] value() throws IOException {
-      return at().value();
     }
   }
 }

@@ -12,7 +12,7 @@ import java.nio.channels.FileChannel;
  *
  * <p>Several runs read one file, each with a buffer of its own. Belongs to one thread.
  */
-final class FileRun implements EntryCursor {
+final class FileRun {
   private static final int HEADER_BYTES = 3 * Integer.BYTES;
 
   private final FileChannel file;
@@ -24,20 +24,18 @@ final class FileRun implements EntryCursor {
   private byte[] key = {};
   private int valueBytes;
   private int storedBytes;
-  private boolean valueRead = true;
 
-  FileRun(FileChannel file, long start, long end, int bufferBytes) {
+  /** Opens a run at its first entry. No run is empty. */
+  FileRun(FileChannel file, long start, long end, int bufferBytes) throws IOException {
     this.file = file;
     this.position = start;
     this.end = end;
     this.buffer = ByteBuffer.allocate(bufferBytes).flip();
+    boolean unused = next();
   }
 
-  @Override
-  public boolean next() throws IOException {
-    if (!valueRead) {
-      skip(storedBytes);
-    }
+  /** Reads the next key, after the current entry was taken. Returns false if there is none. */
+  boolean next() throws IOException {
     if (position == end && !buffer.hasRemaining()) {
       return false;
     }
@@ -47,26 +45,22 @@ final class FileRun implements EntryCursor {
     valueBytes = lengths.getInt();
     storedBytes = lengths.getInt();
     fill(key);
-    valueRead = false;
     return true;
   }
 
-  @Override
-  public byte[] key() {
+  byte[] key() {
     return key;
   }
 
-  @Override
-  public int valueBytes() {
-    return valueBytes;
-  }
-
-  @Override
-  public byte[] value() throws IOException {
+  /** Returns the current entry. Its value is read only now, so a merge holds one at a time. */
+  Element take(boolean withValue) throws IOException {
+    if (!withValue) {
+      skip(storedBytes);
+      return Element.sized(key, valueBytes);
+    }
     byte[] value = new byte[storedBytes];
     fill(value);
-    valueRead = true;
-    return value;
+    return new Element(0, key, valueBytes, value);
   }
 
   private void fill(byte[] to) throws IOException {

@@ -38,21 +38,22 @@ final class PageSequence {
 
     /** Adds the next entry to the tree. Returns false if there is none. */
     boolean advance(@Nullable BinaryOperator<byte[]> values) throws IOException {
-      if (!entries.next()) {
+      Element entry = entries.next();
+      if (entry == null) {
         return false;
       }
-      byte[] key = entries.key();
+      byte[] key = entry.key();
       if (last != null && Arrays.compareUnsigned(last, key) >= 0) {
         throw new IllegalStateException(
             "bucket " + new String(name, StandardCharsets.UTF_8) + " has two entries with one key");
       }
       last = key;
-      int size = entries.valueBytes();
+      int size = entry.valueBytes();
       if (values == null) {
-        tree.add(Element.sized(key, size));
+        tree.add(entry);
         return true;
       }
-      byte[] stored = entries.value();
+      byte[] stored = entry.value();
       byte[] value = stored.length == size ? stored : values.apply(key, stored);
       if (value.length != size) {
         throw new IllegalStateException("a value has " + value.length + " bytes, not " + size);
@@ -92,7 +93,8 @@ final class PageSequence {
     }
     if (buckets.hasNext()) {
       Map.Entry<String, EntrySorter> next = buckets.next();
-      bucket = new Bucket(next.getKey(), next.getValue().read(), new BucketBuilder(output));
+      EntryCursor entries = next.getValue().read(/* withValues= */ values != null);
+      bucket = new Bucket(next.getKey(), entries, new BucketBuilder(output));
       return true;
     }
     if (rootPage == 0) {

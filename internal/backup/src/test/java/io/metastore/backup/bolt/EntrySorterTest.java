@@ -2,9 +2,8 @@ package io.metastore.backup.bolt;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.backup.DiskReserve;
 import io.metastore.testkit.storage.Seed;
@@ -15,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -42,8 +42,8 @@ final class EntrySorterTest {
         }
       }
       sorter.finish();
-      compare(expected, sorter.read(), false);
-      compare(expected, sorter.read(), true);
+      compare(expected, sorter.read(false), false);
+      compare(expected, sorter.read(true), true);
     }
   }
 
@@ -57,14 +57,14 @@ final class EntrySorterTest {
       NavigableMap<byte[], byte[]> expected, EntryCursor entries, boolean values)
       throws IOException {
     for (Map.Entry<byte[], byte[]> entry : expected.entrySet()) {
-      assertTrue(entries.next());
-      assertArrayEquals(entry.getKey(), entries.key());
-      assertEquals(entry.getValue().length, entries.valueBytes());
+      Element found = Objects.requireNonNull(entries.next());
+      assertArrayEquals(entry.getKey(), found.key());
+      assertEquals(entry.getValue().length, found.valueBytes());
       if (values) {
-        assertArrayEquals(entry.getValue(), entries.value());
+        assertArrayEquals(entry.getValue(), found.value());
       }
     }
-    assertFalse(entries.next());
+    assertNull(entries.next());
   }
 
   @Test
@@ -74,7 +74,7 @@ final class EntrySorterTest {
         DiskReserve reserve = DiskReserve.open(folder)) {
       sorter.add(new byte[] {1}, 1, new byte[] {1});
       reserve.keep(folder.toFile().getTotalSpace());
-      assertThrows(ClosedChannelException.class, sorter::read);
+      assertThrows(ClosedChannelException.class, () -> sorter.read(true));
       assertThrows(IOException.class, () -> later.add(new byte[] {1}, 1, new byte[] {1}));
     }
   }

@@ -13,7 +13,7 @@ import java.util.function.BinaryOperator;
  *
  * <p>It sorts the entries, with temporary files as large as they are if they do not fit in memory.
  * Then it reads them twice: the first time it only counts the pages, because the first pages of a
- * file contain their number; the second time it makes them, while the {@linkplain #open stream} is
+ * file contain their number; the second time it makes them, while the {@linkplain #open file} is
  * read.
  *
  * <p>Belongs to one thread at a time. Closing it removes the temporary files.
@@ -67,7 +67,7 @@ public final class BoltFileBuilder implements Closeable {
    *
    * @param values returns the value for a key and its reference
    */
-  public BoltFileStream open(BinaryOperator<byte[]> values) throws IOException {
+  public BoltFilePages open(BinaryOperator<byte[]> values) throws IOException {
     for (EntrySorter entries : buckets.values()) {
       entries.finish();
     }
@@ -80,7 +80,7 @@ public final class BoltFileBuilder implements Closeable {
     for (int meta = 0; meta < 2; meta++) {
       encoder.encoded().add(BoltFormat.metaPage(meta, pages.rootPage(), counter.pages()));
     }
-    return new BoltFileStream(
+    return new BoltFilePages(
         counter.pages() * BoltFormat.PAGE_BYTES,
         new PageSequence(buckets, encoder, values),
         encoder.encoded());

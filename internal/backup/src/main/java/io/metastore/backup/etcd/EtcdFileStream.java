@@ -1,11 +1,11 @@
 package io.metastore.backup.etcd;
 
-import io.metastore.backup.bolt.BoltFileStream;
+import io.metastore.backup.bolt.BoltFilePages;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Contents of a snapshot file of etcd: a bbolt file and then its hash. They are made while they are
@@ -15,13 +15,13 @@ public final class EtcdFileStream extends InputStream {
   /** Size of the hash at the end of the file. */
   public static final int HASH_BYTES = 32;
 
-  private final BoltFileStream file;
+  private final BoltFilePages file;
   private final MessageDigest digest = sha256();
-  // Null until the file is read.
-  private byte @Nullable [] hash;
-  private int hashRead;
+  // The rest of the page that is being read, or of the hash.
+  private ByteBuffer unread = ByteBuffer.allocate(0);
+  private boolean atHash;
 
-  EtcdFileStream(BoltFileStream file) {
+  EtcdFileStream(BoltFilePages file) {
     this.file = file;
   }
 
@@ -46,19 +46,18 @@ public final class EtcdFileStream extends InputStream {
 
   @Override
   public int read(byte[] to, int offset, int length) throws IOException {
-    byte[] end = hash;
-    if (end == null) {
-      int read = file.read(to, offset, length);
-      if (read >= 0) {
-        digest.update(to, offset, read);
-        return read;
+    if (!unread.hasRemaining() && !atHash) {
+      byte[] page = file.next();
+      if (page == null) {
+        atHash = true;
+        unread = ByteBuffer.wrap(digest.digest());
+      } else {
+        digest.update(page);
+        unread = ByteBuffer.wrap(page);
       }
-      end = digest.digest();
-      hash = end;
     }
-    int part = Math.min(length, end.length - hashRead);
-    System.arraycopy(end, hashRead, to, offset, part);
-    hashRead += part;
+    int part = Math.min(length, unread.remaining());
+    unread.get(to, offset, part);
     return part == 0 && length > 0 ? -1 : part;
   }
 }

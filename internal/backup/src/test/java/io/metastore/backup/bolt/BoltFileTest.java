@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.testkit.storage.Seed;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,9 +57,12 @@ final class BoltFileTest {
       fill(builder, Objects.requireNonNull(expected.get("small")), "small", 10);
       fill(builder, Objects.requireNonNull(expected.get("large")), "large", 10);
       fill(builder, Objects.requireNonNull(expected.get("long keys")), "long keys", 5_000);
-      try (BoltFileStream stream = builder.open((key, reference) -> reference)) {
-        size = stream.size();
-        Files.copy(stream, path);
+      BoltFilePages pages = builder.open((key, reference) -> reference);
+      size = pages.size();
+      try (OutputStream out = Files.newOutputStream(path)) {
+        for (byte[] page = pages.next(); page != null; page = pages.next()) {
+          out.write(page);
+        }
       }
     }
     assertEquals(size, Files.size(path));

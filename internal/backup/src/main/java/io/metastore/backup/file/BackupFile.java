@@ -1,10 +1,5 @@
 package io.metastore.backup.file;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.ExtensionRegistryLite;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
 import io.metastore.api.file.DurableFiles;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.BackupSink;
@@ -51,12 +46,6 @@ public final class BackupFile implements BackupSource {
     this.header = header;
   }
 
-  /** Receiver of the records of one block. */
-  @FunctionalInterface
-  private interface Records<T> {
-    void add(T record) throws IOException;
-  }
-
   /** Returns true if a file with these first bytes has this format, in any version. */
   public static boolean isOne(byte[] start) {
     return new String(start, StandardCharsets.ISO_8859_1).startsWith(NAME);
@@ -75,7 +64,7 @@ public final class BackupFile implements BackupSource {
   public static BackupFile open(Location file) throws IOException {
     try (InputStream in = new BufferedInputStream(file.read(), BUFFER_BYTES);
         BlockReader blocks = blocks(file, in)) {
-      return new BackupFile(file, header(blocks));
+      return new BackupFile(file, blocks.header(BackupHeader.parser()));
     }
   }
 
@@ -96,28 +85,6 @@ public final class BackupFile implements BackupSource {
           file + " is not a backup of MetaStore, or is damaged at its beginning");
     }
     return new BlockReader(file.toString(), in, START.length);
-  }
-
-  private static BackupHeader header(BlockReader blocks) throws IOException {
-    CodedInputStream records = blocks.next();
-    if (blocks.kind() != BlockKind.HEADER) {
-      throw blocks.damaged();
-    }
-    return read(records, BackupHeader.parser(), blocks);
-  }
-
-  /**
-   * Reads the next record of a block.
-   *
-   * @throws BackupException if it cannot be decoded
-   */
-  static <T extends MessageLite> T read(
-      CodedInputStream records, Parser<T> parser, BlockReader blocks) throws IOException {
-    try {
-      return records.readMessage(parser, ExtensionRegistryLite.getEmptyRegistry());
-    } catch (InvalidProtocolBufferException e) {
-      throw blocks.damaged(e);
-    }
   }
 
   @Override
@@ -164,8 +131,7 @@ public final class BackupFile implements BackupSource {
     try (InputStream in = new BufferedInputStream(file.read(), BUFFER_BYTES);
         BlockReader blocks = blocks(file, in)) {
       requireSameHeader(blocks);
-      var unused = blocks.next();
-      if (blocks.kind() != BlockKind.END) {
+      if (blocks.next() != BlockKind.END) {
         throw blocks.damaged();
       }
       if (!shared) {
@@ -183,7 +149,7 @@ public final class BackupFile implements BackupSource {
   }
 
   private void requireSameHeader(BlockReader blocks) throws IOException {
-    if (!header(blocks).equals(header)) {
+    if (!blocks.header(BackupHeader.parser()).equals(header)) {
       throw new BackupException(file + " was replaced while it was read");
     }
   }
@@ -197,26 +163,17 @@ public final class BackupFile implements BackupSource {
         BlockReader blocks = blocks(file, in)) {
       requireSameHeader(blocks);
       while (true) {
-        CodedInputStream records = blocks.next();
-        switch (blocks.kind()) {
+        switch (blocks.next()) {
           case HEADER, ENTRIES, MARK -> throw blocks.damaged();
-          case LEASES -> copy(records, BackupLease.parser(), sink::lease, blocks);
-          case VERSIONS -> copy(records, BackupVersion.parser(), sink::version, blocks);
-          case ORIGINS -> copy(records, OriginRecord.parser(), sink::origin, blocks);
+          case LEASES -> blocks.forEach(BackupLease.parser(), sink::lease);
+          case VERSIONS -> blocks.forEach(BackupVersion.parser(), sink::version);
+          case ORIGINS -> blocks.forEach(OriginRecord.parser(), sink::origin);
           case END -> {
             blocks.requireEnd();
             return;
           }
         }
       }
-    }
-  }
-
-  private static <T extends MessageLite> void copy(
-      CodedInputStream records, Parser<T> parser, Records<T> sink, BlockReader blocks)
-      throws IOException {
-    while (!records.isAtEnd()) {
-      sink.add(read(records, parser, blocks));
     }
   }
 

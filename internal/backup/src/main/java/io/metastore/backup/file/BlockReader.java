@@ -1,6 +1,10 @@
 package io.metastore.backup.file;
 
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.ExtensionRegistryLite;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
 import io.metastore.backup.BackupException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,13 +18,20 @@ import java.util.zip.Inflater;
 final class BlockReader implements AutoCloseable {
   private static final String ADVICE = "; use another backup";
 
+  /** Receiver of records. */
+  @FunctionalInterface
+  interface Receiver<T> {
+    void add(T record) throws IOException;
+  }
+
   private final String file;
   private final InputStream in;
   private final Inflater inflater = new Inflater(true);
   private long offset;
   private long next;
   private long number;
-  private BlockKind kind = BlockKind.HEADER;
+  // The unread records of the last block.
+  private CodedInputStream records = CodedInputStream.newInstance(new byte[0]);
 
   /**
    * Creates a reader.
@@ -38,10 +49,10 @@ final class BlockReader implements AutoCloseable {
   /**
    * Reads the next block.
    *
-   * @return its records
+   * @return its kind
    * @throws BackupException if the block is damaged or missing
    */
-  CodedInputStream next() throws IOException {
+  BlockKind next() throws IOException {
     offset = next;
     Block fields = Block.decode(read(Block.FIELDS_BYTES));
     if (fields.size() < 0 || fields.packedSize() < 0) {
@@ -52,18 +63,38 @@ final class BlockReader implements AutoCloseable {
         Block.of(number, fields.kind(), fields.size(), List.of(ByteBuffer.wrap(packed))))) {
       throw damaged();
     }
-    kind =
+    BlockKind kind =
         Arrays.stream(BlockKind.values())
             .filter(known -> known.code() == fields.kind())
             .findFirst()
             .orElseThrow(this::damaged);
     number++;
-    return CodedInputStream.newInstance(unpack(packed, fields.size()));
+    records = CodedInputStream.newInstance(unpack(packed, fields.size()));
+    return kind;
   }
 
-  /** Returns the kind of the last block. */
-  BlockKind kind() {
-    return kind;
+  /** Reads the first block, which must be the header. */
+  <T extends MessageLite> T header(Parser<T> parser) throws IOException {
+    if (next() != BlockKind.HEADER) {
+      throw damaged();
+    }
+    return record(parser);
+  }
+
+  /** Reads the next record of the last block. */
+  <T extends MessageLite> T record(Parser<T> parser) throws IOException {
+    try {
+      return records.readMessage(parser, ExtensionRegistryLite.getEmptyRegistry());
+    } catch (InvalidProtocolBufferException e) {
+      throw damaged(e);
+    }
+  }
+
+  /** Passes on all records of the last block. */
+  <T extends MessageLite> void forEach(Parser<T> parser, Receiver<T> receiver) throws IOException {
+    while (!records.isAtEnd()) {
+      receiver.add(record(parser));
+    }
   }
 
   private byte[] read(int size) throws IOException {
@@ -110,7 +141,7 @@ final class BlockReader implements AutoCloseable {
   }
 
   /** Returns the refusal of the last block, whose contents cannot be decoded. */
-  BackupException damaged(Exception cause) {
+  private BackupException damaged(Exception cause) {
     return new BackupException(damage(), cause);
   }
 

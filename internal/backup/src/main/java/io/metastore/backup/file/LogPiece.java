@@ -1,6 +1,5 @@
 package io.metastore.backup.file;
 
-import com.google.protobuf.CodedInputStream;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.location.Location;
 import io.metastore.core.message.ArchivedEntry;
@@ -76,22 +75,13 @@ public record LogPiece(LogPieceHeader header, LogPosition end) {
   }
 
   private static LogPiece read(BlockReader blocks, Entries entries) throws IOException {
-    CodedInputStream records = blocks.next();
-    if (blocks.kind() != BlockKind.HEADER) {
-      throw blocks.damaged();
-    }
-    LogPieceHeader header = BackupFile.read(records, LogPieceHeader.parser(), blocks);
+    LogPieceHeader header = blocks.header(LogPieceHeader.parser());
     Optional<LogPosition> end = Optional.empty();
     while (true) {
-      records = blocks.next();
-      switch (blocks.kind()) {
+      switch (blocks.next()) {
         case HEADER, LEASES, VERSIONS, ORIGINS -> throw blocks.damaged();
-        case ENTRIES -> {
-          while (!records.isAtEnd()) {
-            entries.add(BackupFile.read(records, ArchivedEntry.parser(), blocks));
-          }
-        }
-        case MARK -> end = Optional.of(BackupFile.read(records, LogPosition.parser(), blocks));
+        case ENTRIES -> blocks.forEach(ArchivedEntry.parser(), entries::add);
+        case MARK -> end = Optional.of(blocks.record(LogPosition.parser()));
         case END -> {
           blocks.requireEnd();
           return new LogPiece(header, end.orElseThrow(blocks::damaged));

@@ -12,6 +12,16 @@ import java.io.IOException;
  * {@link IOException} if it cannot be written.
  */
 public interface BackupSink {
+  /** Drops everything, for a read that only checks a backup. */
+  BackupSink NOWHERE =
+      new BackupSink() {
+        @Override
+        public void lease(BackupLease lease) {}
+
+        @Override
+        public void version(BackupVersion version) {}
+      };
+
   /** Receives a lease. */
   void lease(BackupLease lease) throws IOException;
 

@@ -7,6 +7,8 @@ import io.metastore.core.message.BackupVersion;
 import io.metastore.core.message.OriginRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
@@ -71,6 +73,15 @@ public final class ContentHash implements BackupSink {
   /** Returns the hash of the remaining bytes of a buffer, and leaves its position. */
   public static long of(ByteBuffer bytes) {
     return checksum(new CRC32C(), bytes) << Integer.SIZE | checksum(new CRC32(), bytes);
+  }
+
+  /** Returns a new digest for the contents of a file. */
+  public static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java runtime must have SHA-256", e);
+    }
   }
 
   private static long checksum(Checksum checksum, ByteBuffer bytes) {

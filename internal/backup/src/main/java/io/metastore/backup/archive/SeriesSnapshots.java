@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.metastore.api.backup.BackupTarget;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.BackupSource;
+import io.metastore.backup.ContentHash;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.file.CheckpointBackup;
 import io.metastore.backup.file.FileCopier;
@@ -14,8 +15,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.NoSuchFileException;
 import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -71,7 +70,7 @@ public record SeriesSnapshots(ArchiveSeries series, long member) {
     BackupHeader.Builder header = checkpoint.header().toBuilder();
     Map<String, CheckpointEntry> lacking = new LinkedHashMap<>();
     for (CheckpointEntry.Builder entry : header.getFilesBuilderList()) {
-      var digest = new DigestOutputStream(OutputStream.nullOutputStream(), sha256());
+      var digest = new DigestOutputStream(OutputStream.nullOutputStream(), ContentHash.sha256());
       entry.setCrc(contents.send(checkpoint.folder(), entry.build(), digest));
       entry.setSha256(ByteString.copyFrom(digest.getMessageDigest().digest()));
       lacking.put(FileCopier.sharedName(entry.build()), entry.build());
@@ -126,14 +125,6 @@ public record SeriesSnapshots(ArchiveSeries series, long member) {
     }
     String name = SeriesFiles.snapshot(header.getAppliedIndex(), seconds, member);
     return series.folder().resolve(header.getEngine().isEmpty() ? name : name + SeriesFiles.LIST);
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
   }
 
   /**

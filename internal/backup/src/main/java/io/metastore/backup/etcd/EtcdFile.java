@@ -74,7 +74,7 @@ public final class EtcdFile implements BackupSource, Closeable {
       EtcdFile file = new EtcdFile(bolt, path);
       if (!hash.isRight()) {
         // The hash says only that something is wrong. A look at everything may find the place.
-        file.check();
+        file.copyTo(BackupSink.NOWHERE);
         throw new BackupException(
             path + " is damaged: its contents do not match the hash at byte " + hash.fileBytes());
       }
@@ -83,17 +83,6 @@ public final class EtcdFile implements BackupSource, Closeable {
       bolt.close();
       throw e;
     }
-  }
-
-  private void check() throws IOException {
-    copyTo(
-        new BackupSink() {
-          @Override
-          public void lease(BackupLease lease) {}
-
-          @Override
-          public void version(BackupVersion version) {}
-        });
   }
 
   @Override

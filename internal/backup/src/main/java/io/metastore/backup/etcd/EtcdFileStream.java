@@ -1,11 +1,11 @@
 package io.metastore.backup.etcd;
 
+import io.metastore.backup.ContentHash;
 import io.metastore.backup.bolt.BoltFilePages;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * Contents of a snapshot file of etcd: a bbolt file and then its hash. They are made while they are
@@ -16,21 +16,13 @@ public final class EtcdFileStream extends InputStream {
   public static final int HASH_BYTES = 32;
 
   private final BoltFilePages file;
-  private final MessageDigest digest = sha256();
+  private final MessageDigest digest = ContentHash.sha256();
   // The rest of the page that is being read, or of the hash.
   private ByteBuffer unread = ByteBuffer.allocate(0);
   private boolean atHash;
 
   EtcdFileStream(BoltFilePages file) {
     this.file = file;
-  }
-
-  static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime must have SHA-256", e);
-    }
   }
 
   /** Returns the size in bytes, without the hash. */

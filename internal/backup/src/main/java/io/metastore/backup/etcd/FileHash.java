@@ -1,5 +1,6 @@
 package io.metastore.backup.etcd;
 
+import io.metastore.backup.ContentHash;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ record FileHash(long fileBytes, boolean isPresent, boolean isRight) {
       return new FileHash(size, false, true);
     }
     long fileBytes = size - EtcdFileStream.HASH_BYTES;
-    MessageDigest digest = EtcdFileStream.sha256();
+    MessageDigest digest = ContentHash.sha256();
     try (InputStream in = Files.newInputStream(path)) {
       byte[] buffer = new byte[BUFFER_BYTES];
       long left = fileBytes;

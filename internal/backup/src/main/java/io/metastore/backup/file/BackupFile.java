@@ -28,14 +28,6 @@ public final class BackupFile implements BackupSource {
       (NAME + "2\nrelease=0.2.0\n").getBytes(StandardCharsets.US_ASCII);
   private static final byte[] START_OF_CHECKPOINT =
       (NAME + "3\nrelease=0.5.0\n").getBytes(StandardCharsets.US_ASCII);
-  private static final BackupSink NOWHERE =
-      new BackupSink() {
-        @Override
-        public void lease(BackupLease lease) {}
-
-        @Override
-        public void version(BackupVersion version) {}
-      };
   private static final int BUFFER_BYTES = 1 << 16;
 
   private final Location file;
@@ -109,7 +101,7 @@ public final class BackupFile implements BackupSource {
     if (isCheckpoint()) {
       copyFiles(name -> OutputStream.nullOutputStream());
     } else {
-      copyTo(NOWHERE);
+      copyTo(BackupSink.NOWHERE);
     }
   }
 

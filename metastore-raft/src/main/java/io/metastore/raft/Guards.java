@@ -34,8 +34,6 @@ final class Guards {
   private final ClientServices clients;
   private final GuardedMember member;
   private final DivergenceCheck.Peers peers;
-  private final WholeHashes hashes;
-  private final TableHashes tables;
   private final DivergenceCheck check;
   private final DiskHandover handover;
 
@@ -61,8 +59,8 @@ final class Guards {
             options.metrics());
     peers = replication.peers()::ask;
     handover = new DiskHandover(options.member().name(), member, peers, replication.timer());
-    hashes = new WholeHashes(revision -> clients.readers().hash(views, revision));
-    tables = new TableHashes(views, digests, System::nanoTime);
+    var hashes = new WholeHashes(revision -> clients.readers().hash(views, revision));
+    var tables = new TableHashes(views, digests, System::nanoTime);
     long self = directory.identity().memberId();
     boolean atStart = options.maintenance().divergence().atStart();
     check = new DivergenceCheck(self, digests, hashes, tables, peers, atStart);
@@ -84,10 +82,7 @@ final class Guards {
     DivergenceOptions divergence = options.maintenance().divergence();
     var checks =
         new StoreGuard.Checks(
-            check,
-            hashes,
-            tables,
-            new DamageResponse(name, member, engine, peers, replacement, repair));
+            check, new DamageResponse(name, member, engine, peers, replacement, repair));
     new FileVerifier(name, engine, FileVerifier.SOON).start(scope, member.views());
     new StoreGuard(name, divergence, directory, member, checks, replacement, failed).start(scope);
     new DiskGuard(
@@ -101,11 +96,7 @@ final class Guards {
     return handover;
   }
 
-  WholeHashes hashes() {
-    return hashes;
-  }
-
-  TableHashes tables() {
-    return tables;
+  DivergenceCheck check() {
+    return check;
   }
 }

@@ -13,8 +13,6 @@ import io.metastore.core.task.Failures;
 import io.metastore.core.version.ClusterVersion;
 import io.metastore.protocol.EpochMicros;
 import io.metastore.raft.divergence.DivergenceCheck;
-import io.metastore.raft.divergence.TableHashes;
-import io.metastore.raft.divergence.WholeHashes;
 import io.metastore.raft.membership.Membership;
 import io.metastore.raft.peer.PeerClient;
 import io.metastore.raft.snapshot.StoreSnapshots;
@@ -35,9 +33,7 @@ final class PeerService {
 
   /** What answers the guards of other members. */
   record Checks(
-      WholeHashes hashes,
-      TableHashes tables,
-      Function<DiskQuestion, CompletableFuture<Boolean>> disk) {}
+      DivergenceCheck divergence, Function<DiskQuestion, CompletableFuture<Boolean>> disk) {}
 
   private final LeaseRenewer leases;
   private final Membership membership;
@@ -128,9 +124,7 @@ final class PeerService {
           store.isDistrusted() ? corrupt() : snapshots.piece(request.getSnapshotPiece());
       case SNAPSHOT_END -> snapshots.end(request.getSnapshotEnd(), request.getSnapshotRefused());
       case DIGESTS ->
-          CompletableFuture.completedFuture(
-              DivergenceCheck.answer(
-                  store.digests(), checks.hashes(), checks.tables(), request.getDigests()));
+          CompletableFuture.completedFuture(checks.divergence().answer(request.getDigests()));
       case CALL_NOT_SET ->
           request.hasInstance()
               ? CompletableFuture.completedFuture(membership.answer(request.getInstance()))

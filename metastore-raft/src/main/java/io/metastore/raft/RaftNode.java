@@ -188,7 +188,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
         replication.membership(),
         upkeep.peerSnapshots(),
         stateMachine,
-        new PeerService.Checks(guards.hashes(), guards.tables(), guards.handover()::answer),
+        new PeerService.Checks(guards.check(), guards.handover()::answer),
         report);
   }
 

@@ -132,7 +132,7 @@ final class DamagedFileIT {
       TestCluster.until(
           "the report",
           () -> {
-            cluster.nodes().forEach(node -> ((RaftNode) node).guards.hashes().request());
+            cluster.nodes().forEach(node -> ((RaftNode) node).guards.check().requestWhole());
             return cluster.figures(name).differences() > 0;
           });
       awaitRebuilt(cluster, name);

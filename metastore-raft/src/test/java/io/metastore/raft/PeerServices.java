@@ -2,6 +2,7 @@ package io.metastore.raft;
 
 import io.metastore.core.apply.StateMachine;
 import io.metastore.core.lease.LeaseRenewer;
+import io.metastore.raft.divergence.DivergenceCheck;
 import io.metastore.raft.divergence.TableHashes;
 import io.metastore.raft.divergence.WholeHashes;
 import io.metastore.raft.membership.Membership;
@@ -18,12 +19,14 @@ public final class PeerServices {
       LeaseRenewer leases, Membership membership, StoreSnapshots snapshots, StateMachine store) {
     WholeHashes hashes = new WholeHashes(revision -> new CompletableFuture<>());
     TableHashes tables = new TableHashes(store, store.digests(), System::nanoTime);
+    DivergenceCheck.Peers silent = (member, request, timeout) -> new CompletableFuture<>();
+    var check = new DivergenceCheck(0, store.digests(), hashes, tables, silent, false);
     return new PeerService(
             leases,
             membership,
             snapshots,
             store,
-            new PeerService.Checks(hashes, tables, disk -> new CompletableFuture<>()),
+            new PeerService.Checks(check, disk -> new CompletableFuture<>()),
             OwnReport.empty())
         ::handle;
   }

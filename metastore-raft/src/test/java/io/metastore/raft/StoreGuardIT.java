@@ -141,7 +141,7 @@ final class StoreGuardIT {
       TestCluster.until(
           "a comparison begins",
           () -> {
-            cluster.nodes().forEach(node -> ((RaftNode) node).guards.hashes().request());
+            cluster.nodes().forEach(node -> ((RaftNode) node).guards.check().requestWhole());
             return cluster.figures(name).differences() > 0;
           });
       awaitRebuilt(cluster, name);
@@ -269,7 +269,7 @@ final class StoreGuardIT {
             "the difference in " + keyspace,
             () -> {
               if (!StoreHash.TABLES.contains(keyspace)) {
-                cluster.nodes().forEach(node -> ((RaftNode) node).guards.hashes().request());
+                cluster.nodes().forEach(node -> ((RaftNode) node).guards.check().requestWhole());
               }
               return cluster.figures(name).differences() > before;
             });

@@ -10,17 +10,17 @@ import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.RevisionHash;
 import io.metastore.core.message.TableHash;
 import io.metastore.core.message.WriteDigests;
-import io.metastore.raft.divergence.WholeHashes.WholeHash;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Repeated comparison of this member's digests and hashes with those of the voters. Belongs to one
- * task.
+ * task, but any thread may call {@link #answer}.
  *
  * <p>Members that do not answer, or that run a release with other digests, are left out. They count
  * as voters all the same, so the others may then be no majority. Such a difference is compared
@@ -41,6 +41,8 @@ public final class DivergenceCheck {
   private final WholeHashes hashes;
   private final TableHashes tables;
   private final Peers peers;
+  // True if another member has requested a comparison of the whole stores.
+  private final AtomicBoolean wholeRequested = new AtomicBoolean();
   // First window that was not compared.
   private long next;
   // Differences without a majority that the last comparison found. Each is reported once.
@@ -115,6 +117,24 @@ public final class DivergenceCheck {
         .max(Comparator.comparing(Divergence::wrongHere));
   }
 
+  /** Requests a comparison of the whole stores, which counts if this member leads. Thread-safe. */
+  public void requestWhole() {
+    wholeRequested.set(true);
+  }
+
+  /** Lets a leader choose the revision that all members hash, if that is due or was requested. */
+  public void chooseRevision(long revision, boolean due, boolean leads) {
+    if ((wholeRequested.getAndSet(false) || due) && leads) {
+      hashes.choose(revision);
+    }
+  }
+
+  /** Forgets the hashes of a store that was replaced. */
+  public void storeReplaced() {
+    hashes.forget();
+    tables.forget();
+  }
+
   private CompletableFuture<PeerResponse> ask(long member, DigestQuestion question) {
     return peers
         .ask(member, PeerRequest.newBuilder().setDigests(question), ANSWER_MAX)
@@ -151,26 +171,21 @@ public final class DivergenceCheck {
 
   private List<Divergence> compareWhole(Majority majority, List<PeerResponse> answers) {
     List<Divergence> found = new ArrayList<>();
-    for (WholeHash own : hashes.hashes()) {
-
-      List<WholeHash> others =
+    for (RevisionHash own : hashes.hashes()) {
+      List<Integer> others =
           answers.stream()
               .flatMap(answer -> answer.getHashesList().stream())
-              .map(
-                  hash ->
-                      new WholeHash(hash.getRevision(), hash.getCompactRevision(), hash.getHash()))
-              .filter(
-                  hash ->
-                      hash.revision() == own.revision()
-                          && hash.compactedRevision() == own.compactedRevision())
+              .filter(hash -> hash.getRevision() == own.getRevision())
+              .filter(hash -> hash.getCompactRevision() == own.getCompactRevision())
+              .map(RevisionHash::getHash)
               .toList();
       wholeWanted &= others.isEmpty();
       majority
-          .against(own, others)
+          .against(own.getHash(), others)
           .map(
               other ->
                   new Divergence(
-                      "revision=" + own.revision(),
+                      "revision=" + own.getRevision(),
                       List.of(Keyspace.CURRENT, Keyspace.VERSIONS),
                       other.right()))
           .ifPresent(found::add);
@@ -179,15 +194,15 @@ public final class DivergenceCheck {
   }
 
   /** Returns this member's answer to the same question of another one. */
-  public static PeerResponse.Builder answer(
-      ChangeDigests digests, WholeHashes hashes, TableHashes tables, DigestQuestion question) {
+  public PeerResponse.Builder answer(DigestQuestion question) {
     if (question.getWhole()) {
-      hashes.request();
+      requestWhole();
     }
     PeerResponse.Builder answer =
         PeerResponse.newBuilder()
             .setDigestFormat(ChangeDigests.FORMAT)
             .addAllTables(tables.hashes())
+            .addAllHashes(hashes.hashes())
             .setHashRevision(hashes.revision());
     digests
         .windows(question.getFrom())
@@ -197,15 +212,6 @@ public final class DivergenceCheck {
                     WriteDigests.newBuilder()
                         .setWindow(window.number())
                         .addAllKeyspaces(window.digests())));
-    hashes
-        .hashes()
-        .forEach(
-            hash ->
-                answer.addHashes(
-                    RevisionHash.newBuilder()
-                        .setRevision(hash.revision())
-                        .setCompactRevision(hash.compactedRevision())
-                        .setHash(hash.hash())));
     return answer;
   }
 }

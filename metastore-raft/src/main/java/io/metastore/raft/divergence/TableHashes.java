@@ -86,7 +86,7 @@ public final class TableHashes {
   }
 
   /** Forgets the hashes of a store that was replaced. */
-  public void forget() {
+  void forget() {
     hashes = List.of();
     undecided.clear();
   }

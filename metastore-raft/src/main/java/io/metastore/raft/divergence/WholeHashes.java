@@ -2,6 +2,7 @@ package io.metastore.raft.divergence;
 
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.message.HashKVResponse;
+import io.metastore.core.message.RevisionHash;
 import io.metastore.core.task.Failures;
 import io.metastore.protocol.logging.LogLine;
 import java.util.ArrayDeque;
@@ -29,19 +30,11 @@ public final class WholeHashes {
   private final LongFunction<CompletableFuture<HashKVResponse>> hasher;
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, as are the fields below. The oldest is first.
-  private final Deque<WholeHash> hashes = new ArrayDeque<>();
-  private long revision;
+  private final Deque<RevisionHash> hashes = new ArrayDeque<>();
+  private volatile long revision; // also read without the lock
   private boolean running;
   // Number of the store: a hash of the one before may still be under way.
   private int store;
-  private boolean requested;
-
-  /**
-   * Hash at a revision. It is comparable with those of the same revision and compaction mark.
-   *
-   * @param compactedRevision compaction mark when the hash was made
-   */
-  public record WholeHash(long revision, long compactedRevision, int hash) {}
 
   /**
    * Creates an empty record.
@@ -52,40 +45,13 @@ public final class WholeHashes {
     this.hasher = hasher;
   }
 
-  /** Requests a comparison, which counts if this member leads. */
-  public void request() {
-    lock.lock();
-    try {
-      requested = true;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /** Returns true if a comparison was requested since the last call. */
-  public boolean takeRequest() {
-    lock.lock();
-    try {
-      boolean was = requested;
-      requested = false;
-      return was;
-    } finally {
-      lock.unlock();
-    }
-  }
-
   /** Returns the newest revision that was chosen; 0 if there is none. */
   long revision() {
-    lock.lock();
-    try {
-      return revision;
-    } finally {
-      lock.unlock();
-    }
+    return revision;
   }
 
-  /** Returns the newest hashes. */
-  List<WholeHash> hashes() {
+  /** Returns the newest hashes. Those of the same revision and compaction mark are comparable. */
+  List<RevisionHash> hashes() {
     lock.lock();
     try {
       return List.copyOf(hashes);
@@ -98,7 +64,7 @@ public final class WholeHashes {
    * Starts to hash a revision, unless an equal or later one was chosen before, or a hash is being
    * made.
    */
-  public void choose(long chosen) {
+  void choose(long chosen) {
     int hashed;
     lock.lock();
     try {
@@ -127,7 +93,7 @@ public final class WholeHashes {
   }
 
   /** Forgets the hashes of a store that was replaced. */
-  public void forget() {
+  void forget() {
     lock.lock();
     try {
       store++;
@@ -147,8 +113,11 @@ public final class WholeHashes {
           hashes.removeFirst();
         }
         hashes.addLast(
-            new WholeHash(
-                response.getHashRevision(), response.getCompactRevision(), response.getHash()));
+            RevisionHash.newBuilder()
+                .setRevision(response.getHashRevision())
+                .setCompactRevision(response.getCompactRevision())
+                .setHash(response.getHash())
+                .build());
       }
     } finally {
       lock.unlock();

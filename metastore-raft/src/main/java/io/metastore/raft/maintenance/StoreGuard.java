@@ -9,8 +9,6 @@ import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.divergence.Divergence;
 import io.metastore.raft.divergence.DivergenceCheck;
 import io.metastore.raft.divergence.HashSchedule;
-import io.metastore.raft.divergence.TableHashes;
-import io.metastore.raft.divergence.WholeHashes;
 import io.metastore.raft.membership.ClusterLog;
 import io.metastore.raft.options.DivergenceOptions;
 import io.metastore.raft.ratis.RatisMembership;
@@ -43,9 +41,8 @@ public final class StoreGuard {
   private static final Duration HANDOVER_MAX = Duration.ofSeconds(1);
   private static final Duration STEP_INTERVAL = Duration.ofMillis(100);
 
-  /** The comparison with other members, the hashes that it uses, and the response to damage. */
-  public record Checks(
-      DivergenceCheck check, WholeHashes hashes, TableHashes tables, DamageResponse damage) {}
+  /** The comparison with other members, and the response to damage. */
+  public record Checks(DivergenceCheck check, DamageResponse damage) {}
 
   private final String name;
   private final DivergenceOptions options;
@@ -54,8 +51,6 @@ public final class StoreGuard {
   private final ClusterLog members;
   private final StoreReplacement replacement;
 
-  private final WholeHashes hashes;
-  private final TableHashes tables;
   private final HashSchedule schedule;
   private final DivergenceCheck check;
   private final DamageResponse damage;
@@ -83,8 +78,6 @@ public final class StoreGuard {
 
     this.replacement = replacement;
     this.failed = failed;
-    this.hashes = checks.hashes();
-    this.tables = checks.tables();
     this.schedule =
         new HashSchedule(options, wallNanos(), parts.views().state().compactedRevision());
     this.check = checks.check();
@@ -122,9 +115,7 @@ public final class StoreGuard {
   private boolean check() {
     StoreState state = parts.views().state();
     boolean due = schedule.isDue(wallNanos(), state.compactedRevision());
-    if ((hashes.takeRequest() || due) && parts.log().status().isLeader()) {
-      hashes.choose(state.revision());
-    }
+    check.chooseRevision(state.revision(), due, parts.log().status().isLeader());
     return check
         .run(members.configuration().members(), state.revision())
         .filter(this::report)
@@ -202,8 +193,7 @@ public final class StoreGuard {
   }
 
   private void replaced() {
-    hashes.forget();
-    tables.forget();
+    check.storeReplaced();
     LogLine.info(LOG)
         .addKeyValue("name", name)
         .addKeyValue("revision", parts.views().state().revision())

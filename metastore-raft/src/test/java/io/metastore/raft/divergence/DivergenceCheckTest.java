@@ -9,6 +9,7 @@ import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageOptions;
 import io.metastore.core.apply.PublishedStore;
 import io.metastore.core.digest.ChangeDigests;
+import io.metastore.core.message.DigestQuestion;
 import io.metastore.core.message.HashKVResponse;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.PeerResponse;
@@ -126,6 +127,23 @@ final class DivergenceCheckTest {
     }
     assertEquals(List.of(true, false, true), asked);
     assertEquals(9, hashes.revision());
+  }
+
+  @Test
+  void onlyALeaderHashesOnRequestAndAnswersWithTheHashUntilItsStoreIsReplaced() {
+    DigestQuestion whole = DigestQuestion.newBuilder().setWhole(true).build();
+    assertEquals(0, check.answer(whole).getHashRevision());
+    check.chooseRevision(REVISION, /* due= */ false, /* leads= */ false);
+    check.chooseRevision(REVISION, /* due= */ false, /* leads= */ true);
+    assertEquals(0, check.answer(whole).getHashRevision(), "a follower drops the request");
+
+    check.chooseRevision(REVISION, /* due= */ false, /* leads= */ true);
+    assertEquals(
+        List.of(RevisionHash.newBuilder().setRevision(REVISION).setHash(1).build()),
+        check.answer(whole).getHashesList());
+
+    check.storeReplaced();
+    assertEquals(List.of(), check.answer(whole).getHashesList());
   }
 
   @Test

@@ -286,7 +286,7 @@ public final class RatisServer implements AutoCloseable {
     return (PeerServer) server().getServerRpc();
   }
 
-  /** See {@link io.metastore.raft.transport.PeerListener#setUnheard}. */
+  /** See {@link io.metastore.raft.transport.IncomingConnections#setUnheard}. */
   public void setUnheard(Set<Long> members) {
     peers().setUnheard(members);
   }

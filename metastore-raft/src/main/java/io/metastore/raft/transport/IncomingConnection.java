@@ -84,7 +84,7 @@ public final class IncomingConnection implements AutoCloseable {
    * Hands a request to this member. Blocks as long as {@link RequestHandler#handle}.
    *
    * @return the answer, or the failure of the request; it never fails itself. It never completes
-   *     for a member that is {@linkplain PeerListener#setUnheard unheard}
+   *     for a member that is {@linkplain IncomingConnections#setUnheard unheard}
    * @throws IllegalArgumentException if the frame is no request
    */
   public CompletableFuture<Frame> answer(Frame request) {

@@ -106,12 +106,17 @@ public final class IncomingConnections {
     changes.release();
   }
 
-  void awaitChange() throws InterruptedException {
+  /** Waits until a member has connected or disconnected since the last call. For one thread. */
+  public void awaitChange() throws InterruptedException {
     changes.acquire();
     changes.drainPermits();
   }
 
-  Map<Long, Long> connectedSince() {
+  /**
+   * Returns the members that have a connection to this port, each with the {@link System#nanoTime}
+   * at which its oldest one was accepted.
+   */
+  public Map<Long, Long> connectedSince() {
     Map<Long, Long> since = new HashMap<>();
     lock.lock();
     try {
@@ -124,10 +129,11 @@ public final class IncomingConnections {
     return since;
   }
 
-  boolean isEmpty() {
+  /** Returns true if anybody is connected, also one that has not greeted yet. */
+  public boolean hasConnections() {
     lock.lock();
     try {
-      return open.isEmpty();
+      return !open.isEmpty();
     } finally {
       lock.unlock();
     }
@@ -143,7 +149,11 @@ public final class IncomingConnections {
     }
   }
 
-  void setUnheard(Set<Long> members) {
+  /**
+   * Drops all further requests of some members without an answer, as a network does that loses
+   * packets. For tests that separate members of one JVM, where no proxy can tell them apart.
+   */
+  public void setUnheard(Set<Long> members) {
     unheard = Set.copyOf(members);
   }
 

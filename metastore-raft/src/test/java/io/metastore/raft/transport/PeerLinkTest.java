@@ -85,12 +85,14 @@ class PeerLinkTest {
   void thePortKnowsWhichMembersAreConnected() throws Exception {
     long before = System.nanoTime();
     link.connect(address);
-    listener.awaitChange();
-    assertEquals(Set.of(CLIENT.member()), listener.connectedSince().keySet());
-    assertTrue(listener.connectedSince().values().stream().allMatch(since -> since - before >= 0));
+    listener.callers().awaitChange();
+    assertEquals(Set.of(CLIENT.member()), listener.callers().connectedSince().keySet());
+    assertTrue(
+        listener.callers().connectedSince().values().stream()
+            .allMatch(since -> since - before >= 0));
     link.disconnect();
-    listener.awaitChange();
-    assertEquals(Set.of(), listener.connectedSince().keySet());
+    listener.callers().awaitChange();
+    assertEquals(Set.of(), listener.callers().connectedSince().keySet());
   }
 
   @Test
@@ -180,7 +182,7 @@ class PeerLinkTest {
         new PeerLink("test", end(CLIENT), TestTimer.SHARED, Duration.ofMillis(100))) {
       awaitLanes(impatient, address);
       SharedConnection entries = impatient.connection(address, Lane.ENTRIES);
-      listener.setUnheard(Set.of(CLIENT.member()));
+      listener.callers().setUnheard(Set.of(CLIENT.member()));
       long before = System.nanoTime();
       Await.until(
           "the lane for entries ends",

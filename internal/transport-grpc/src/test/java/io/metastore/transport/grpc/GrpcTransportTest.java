@@ -174,11 +174,11 @@ final class GrpcTransportTest {
   void thePortKnowsWhichMembersAreConnected() throws Exception {
     try (SerialConnection connection = ends.connect(ends.grpc(CLIENT))) {
       var unused = connection.peer();
-      listener.awaitChange();
-      assertEquals(Set.of(CLIENT.member()), listener.connectedSince().keySet());
+      listener.callers().awaitChange();
+      assertEquals(Set.of(CLIENT.member()), listener.callers().connectedSince().keySet());
     }
-    listener.awaitChange();
-    assertEquals(Set.of(), listener.connectedSince().keySet());
+    listener.callers().awaitChange();
+    assertEquals(Set.of(), listener.callers().connectedSince().keySet());
   }
 
   @Test
@@ -270,7 +270,7 @@ final class GrpcTransportTest {
 
   @Test
   void anUnheardMemberGetsNoAnswer() throws IOException {
-    listener.setUnheard(Set.of(CLIENT.member()));
+    listener.callers().setUnheard(Set.of(CLIENT.member()));
     SerialConnection connection =
         ends.keep(
             new SerialConnection(ends.address(), ends.grpc(CLIENT), LONG, Duration.ofMillis(50)));

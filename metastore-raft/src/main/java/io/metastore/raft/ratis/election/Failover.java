@@ -56,7 +56,7 @@ public final class Failover {
   /** Watches the connections to the peer port until interrupted. */
   public void run(PeerListener port) throws InterruptedException {
     while (true) {
-      port.awaitChange();
+      port.callers().awaitChange();
       try {
         Optional<Absence> absence = detector.absence();
         if (absence.isPresent()) {

@@ -2,9 +2,9 @@ package io.metastore.raft.ratis.peer;
 
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.incarnation.Leaderships;
+import io.metastore.raft.transport.IncomingConnections;
 import io.metastore.raft.transport.Lane;
 import io.metastore.raft.transport.PeerAddress;
-import io.metastore.raft.transport.PeerListener;
 import io.metastore.raft.transport.SerialConnection;
 import io.metastore.raft.transport.SharedConnection;
 import java.io.IOException;
@@ -35,7 +35,7 @@ public interface Peers {
   /** Returns the target of a connection to a member. */
   PeerAddress target(RaftPeerId id) throws IOException;
 
-  /** See {@link PeerListener#connectedSince}. */
+  /** See {@link IncomingConnections#connectedSince}. */
   Map<Long, Long> connectedSince();
 
   /** Returns a connection to the latest known incarnation of a member. It may still be opening. */

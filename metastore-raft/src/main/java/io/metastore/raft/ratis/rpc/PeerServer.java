@@ -19,6 +19,7 @@ import io.metastore.raft.ratis.read.LeaderReads;
 import io.metastore.raft.ratis.replication.EntrySender;
 import io.metastore.raft.ratis.replication.EntrySenders;
 import io.metastore.raft.ratis.replication.UnappliedEntries;
+import io.metastore.raft.transport.IncomingConnections;
 import io.metastore.raft.transport.Lane;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerAddress;
@@ -201,18 +202,18 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
     addresses.put(peer.getId(), peer.getAddress());
   }
 
-  /** See {@link PeerListener#setUnheard}. */
+  /** See {@link IncomingConnections#setUnheard}. */
   public void setUnheard(Set<Long> members) {
     PeerListener port = listener;
     if (port != null) {
-      port.setUnheard(members);
+      port.callers().setUnheard(members);
     }
   }
 
   @Override
   public Map<Long, Long> connectedSince() {
     PeerListener port = listener;
-    return port == null ? Map.of() : port.connectedSince();
+    return port == null ? Map.of() : port.callers().connectedSince();
   }
 
   @Override
@@ -295,7 +296,7 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
   }
 
   private void connectLoop(PeerListener port) throws InterruptedException, IOException {
-    admission.forks().listen(port::hasConnections, settings.silenceMax());
+    admission.forks().listen(port.callers()::hasConnections, settings.silenceMax());
     connections.keepOpen(others::targets, lookInterval());
   }
 

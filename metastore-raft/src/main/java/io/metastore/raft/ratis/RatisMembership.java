@@ -284,6 +284,6 @@ public final class RatisMembership implements ClusterLog {
           }
           return moved;
         },
-        ratis.peers().settings().timing().timer());
+        ratis.peers().settings().timer());
   }
 }

@@ -16,7 +16,6 @@ import io.metastore.raft.ratis.file.LogFiles;
 import io.metastore.raft.ratis.peer.LastEntries;
 import io.metastore.raft.ratis.peer.LocalMember;
 import io.metastore.raft.ratis.peer.PeerSettings;
-import io.metastore.raft.ratis.peer.PeerTiming;
 import io.metastore.raft.ratis.peer.RatisIds;
 import io.metastore.raft.ratis.replication.UnappliedEntries;
 import io.metastore.raft.ratis.rpc.PeerRpc;
@@ -126,20 +125,20 @@ public final class RatisServer implements AutoCloseable {
       Function<byte[], CompletableFuture<byte[]>> questions,
       ScopeTimer timer)
       throws IOException, StartException {
-    LocalMember member = member(address, stateMachine.listener());
+    LogListener listener = stateMachine.listener();
+    LocalMember member = member(address, listener);
     RatisThreads.disableProcessHandlers();
     PrivateAccess.resolve();
     RatisMetrics.receive(groupName(), options.metrics(), logDisk);
     AtomicFileOutputStream.watch(
         logDirectory,
-        new AtomicFileOutputStream.Watch(
-            () -> logDisk.write()::close, stateMachine::fileNotWritten));
+        new AtomicFileOutputStream.Watch(() -> logDisk.write()::close, listener::fileNotWritten));
     List<RaftPeer> founders = new ArrayList<>();
     if (identity.learner()) {
       founders.add(RatisIds.raftPeer(identity.memberId(), address, true));
     }
     identity.founders().forEach((id, at) -> founders.add(RatisIds.raftPeer(id, at, false)));
-    RatisThreads threads = new RatisThreads(groupName(), stateMachine::threadEnded);
+    RatisThreads threads = new RatisThreads(groupName(), listener::threadEnded);
     RaftServer server =
         RaftServer.newBuilder()
             .setServerId(peerId)
@@ -152,7 +151,9 @@ public final class RatisServer implements AutoCloseable {
                         member,
                         electable,
                         options.metrics(),
-                        new PeerTiming(timer, options.tuning().heartbeatInterval(), silenceMax())),
+                        timer,
+                        options.tuning().heartbeatInterval(),
+                        silenceMax()),
                     new PeerServer.Receivers(
                         proposals,
                         new UnappliedEntries(UnappliedEntries.BYTES_MAX, this::awaitRoom),

@@ -9,7 +9,6 @@ import io.metastore.raft.log.LogListener;
 import io.metastore.raft.log.StageQueue;
 import io.metastore.raft.ratis.peer.RatisIds;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -262,16 +261,6 @@ public final class RatisStateMachine extends BaseStateMachine {
   /** Returns the receiver of the log's events. */
   LogListener listener() {
     return listener;
-  }
-
-  /** Called when an exception has ended one of Ratis' threads. */
-  void threadEnded(Thread thread, Throwable cause) {
-    listener.threadEnded(thread, cause);
-  }
-
-  /** Called when this member cannot write its term, its vote, or the configuration. */
-  void fileNotWritten(Path file, IOException cause) {
-    listener.fileNotWritten(file, cause);
   }
 
   @Override

@@ -12,7 +12,6 @@ import io.metastore.raft.incarnation.Removals;
 import io.metastore.raft.log.Wakeup;
 import io.metastore.raft.ratis.peer.LocalMember;
 import io.metastore.raft.ratis.peer.PeerSettings;
-import io.metastore.raft.ratis.peer.PeerTiming;
 import io.metastore.raft.ratis.peer.RatisIds;
 import io.metastore.raft.ratis.replication.UnappliedEntries;
 import io.metastore.raft.ratis.rpc.PeerRpc;
@@ -301,7 +300,9 @@ public final class LoneFollower implements AutoCloseable {
             failures.add(member);
           }
         },
-        new PeerTiming(TestTimer.SHARED, Duration.ofSeconds(1), Nodes.TIMEOUT));
+        TestTimer.SHARED,
+        Duration.ofSeconds(1),
+        Nodes.TIMEOUT);
   }
 
   private PeerServer.Receivers receivers() {

@@ -1,6 +1,7 @@
 package io.metastore.raft.ratis.peer;
 
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.task.ScopeTimer;
 import io.metastore.raft.transport.LocalPeer;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -12,22 +13,18 @@ import java.util.function.BooleanSupplier;
  *
  * @param own this member's end of connections, without a handshake
  * @param electable returns false while this member must not lead
+ * @param heartbeatInterval between heartbeats to a follower
+ * @param silenceMax after which a member that does not answer counts as lost
  */
 public record PeerSettings(
     LocalPeer own,
     LocalMember member,
     BooleanSupplier electable,
     NodeMetrics metrics,
-    PeerTiming timing) {
+    ScopeTimer timer,
+    Duration heartbeatInterval,
+    Duration silenceMax) {
   public List<SocketAddress> listen() {
     return member.addresses().listen();
-  }
-
-  public Duration heartbeatInterval() {
-    return timing.heartbeatInterval();
-  }
-
-  public Duration silenceMax() {
-    return timing.silenceMax();
   }
 }

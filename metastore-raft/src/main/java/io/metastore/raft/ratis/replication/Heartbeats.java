@@ -148,7 +148,7 @@ public final class Heartbeats {
   void complete(CompletableFuture<Void> confirmation) {
     if (!confirmation.isDone()) {
       CompletableFuture<Void> unused =
-          confirmation.completeAsync(() -> null, peers.settings().timing().timer());
+          confirmation.completeAsync(() -> null, peers.settings().timer());
     }
   }
 

@@ -133,8 +133,7 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
     this.connectivity = new ConnectivityMonitor(this);
     this.requests = new PeerRequests(this, admission, lock, votes, connectivity);
     String name = RatisIds.peer(settings.own().greeting().member()).toString();
-    this.link =
-        new PeerLink(name + "/raft", introduced, settings.timing().timer(), settings.silenceMax());
+    this.link = new PeerLink(name + "/raft", introduced, settings.timer(), settings.silenceMax());
     this.connections = new StandingConnections(link, member.incarnation());
     this.elections = new ElectionRequests(this, link, votes, requests::isRetired);
     this.failover = new Failover(this, detector, elections);

@@ -15,6 +15,7 @@ import io.metastore.core.fair.Flow;
 import io.metastore.core.fair.Ticket;
 import io.metastore.core.lease.DecisionReview;
 import io.metastore.core.message.Proposal;
+import io.metastore.core.task.Failures;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.Signals;
 import io.metastore.core.task.TaskScope;
@@ -218,7 +219,8 @@ public final class Proposer implements Consensus.Log, LocalProposals {
             (done, failure) -> {
               if (failure == null) {
                 batch.answered().complete(null);
-              } else if (failure instanceof RaftLog.RetryableException && isWanted(header)) {
+              } else if (Failures.cause(failure) instanceof RaftLog.RetryableException
+                  && isWanted(header)) {
                 retry(header, batch, entry, leaderChange);
               } else {
                 giveUp(header, batch, ErrorCode.TIMEOUT);

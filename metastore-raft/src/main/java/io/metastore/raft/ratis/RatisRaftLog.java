@@ -2,7 +2,6 @@ package io.metastore.raft.ratis;
 
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.LastEntry;
-import io.metastore.core.task.Failures;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.raft.log.Followers;
 import io.metastore.raft.log.ProposeStage;
@@ -17,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -80,22 +78,7 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
       return stage.append(entry);
     }
     // If this fails, the entry may be in the log all the same. A repeated one is applied once.
-    return unwrapped(links.propose(leader, entry).thenAccept(appended -> {}));
-  }
-
-  /** Returns the same outcome without the {@link CompletionException} around a failure. */
-  private static CompletableFuture<Void> unwrapped(CompletableFuture<Void> stage) {
-    CompletableFuture<Void> outcome = new CompletableFuture<>();
-    CompletableFuture<Void> unused =
-        stage.whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                outcome.complete(null);
-              } else {
-                outcome.completeExceptionally(Failures.cause(failure));
-              }
-            });
-    return outcome;
+    return links.propose(leader, entry).thenAccept(appended -> {});
   }
 
   /** A leader that was just elected keeps the group until it is ready, which is soon. */
@@ -147,13 +130,13 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
     }
     Confirmation own = new Confirmation(ratis.identity().memberId(), info.getCurrentTerm());
     if (ratis.identity().replica()) {
-      return unwrapped(readAsReplica(leader, own));
+      return readAsReplica(leader, own);
     }
     CompletableFuture<ReadIndex> asked =
         leader.equals(ratis.peerId())
             ? ratis.peers().reads().next(ratis.division(), own)
             : links.readIndex(leader, own);
-    return unwrapped(asked.thenCompose(this::catchUp));
+    return asked.thenCompose(this::catchUp);
   }
 
   /**

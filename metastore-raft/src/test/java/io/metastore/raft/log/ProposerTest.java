@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -153,6 +154,19 @@ final class ProposerTest {
     apply(proposer, next);
     CompletableFuture.allOf(second, third).get();
     entries.forEach(entry -> apply(proposer, entry));
+    proposer.close();
+  }
+
+  @Test
+  void anEntryIsSubmittedAgainIfALaterStageHasWrappedItsFailure() throws Exception {
+    Proposer proposer = started(10, LONG);
+    CompletableFuture<Reply> outcome = proposer.propose(proposal("a"), LONG);
+    log.submitted()
+        .answer()
+        .completeExceptionally(new CompletionException(FakeRaftLog.retryable()));
+    assertFalse(outcome.isDone());
+    apply(proposer, log.submitted());
+    outcome.get();
     proposer.close();
   }
 

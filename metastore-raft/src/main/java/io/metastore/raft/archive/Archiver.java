@@ -12,7 +12,6 @@ import io.metastore.core.message.ArchivedEntry;
 import io.metastore.core.message.Descent;
 import io.metastore.core.message.LogPosition;
 import io.metastore.core.message.Member;
-import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.mvcc.StoredDescent;
 import io.metastore.core.task.TaskScope;
@@ -103,9 +102,7 @@ public final class Archiver {
     }
 
     Descent descent() {
-      try (PublishedView view = views.acquire()) {
-        return StoredDescent.of(view.view());
-      }
+      return views.query(StoredDescent::of);
     }
 
     /** Returns the hash of an entry with commands; 0 if the log has none at that index. */
@@ -218,7 +215,8 @@ public final class Archiver {
 
   private void look(boolean last) throws InterruptedException {
     // Before the state, so that the state has the entry that changed the members.
-    List<Member> members = member.leads().getAsBoolean() ? members() : null;
+    List<Member> members =
+        member.leads().getAsBoolean() ? member.views().query(MemberTable::list) : null;
     boolean deposed = members == null && ledMembers != null;
     if (!Objects.equals(members, ledMembers)) {
       ledMembers = members;
@@ -256,12 +254,6 @@ public final class Archiver {
       if (due && !isAwaitingEntry) {
         partNanos = System.nanoTime();
       }
-    }
-  }
-
-  private List<Member> members() {
-    try (PublishedView view = member.views().acquire()) {
-      return MemberTable.list(view.view());
     }
   }
 

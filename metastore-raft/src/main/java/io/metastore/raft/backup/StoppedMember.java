@@ -153,10 +153,7 @@ public final class StoppedMember implements AutoCloseable {
 
   /** Returns the index up to which the log is committed, as far as the member knows. */
   private static long lastCommitted(DataDirectory directory, StateMachine store) {
-    int members;
-    try (PublishedView view = store.acquire()) {
-      members = MemberTable.withoutReplicas(view.view()).size();
-    }
+    int members = store.query(MemberTable::withoutReplicas).size();
     if (members == 0) {
       members = directory.identity().founders().size();
     }

@@ -7,7 +7,6 @@ import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmRequest;
-import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.apply.Flusher;
 import io.metastore.raft.apply.LogRetention;
@@ -132,11 +131,9 @@ public final class SpaceGuard implements SpaceAlarm.Cluster {
 
   @Override
   public boolean canLoseMember(long committedIndex) {
-    try (PublishedView view = parts.views().acquire()) {
-      long voters =
-          MemberTable.list(view.view()).stream().filter(member -> !member.getIsLearner()).count();
-      return voters >= 3 && parts.log().lowestCommitIndex() >= committedIndex;
-    }
+    long voters =
+        parts.views().query(MemberTable::list).stream().filter(one -> !one.getIsLearner()).count();
+    return voters >= 3 && parts.log().lowestCommitIndex() >= committedIndex;
   }
 
   @Override

@@ -14,7 +14,6 @@ import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.CompactionRequest;
-import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.quota.ContentSize;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.task.TaskScope;
@@ -202,9 +201,7 @@ public final class StoreMaintenance {
   }
 
   private boolean isRemoved(long member) {
-    try (PublishedView view = views.acquire()) {
-      return MemberTable.isRemoved(view.view(), member);
-    }
+    return views.query(view -> MemberTable.isRemoved(view, member));
   }
 
   /** Waits for a call. Returns its error, or nothing if it succeeded. */

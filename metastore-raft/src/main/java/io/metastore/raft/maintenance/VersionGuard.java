@@ -4,7 +4,6 @@ import io.metastore.api.storage.StorageException;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.member.StoredVersion;
 import io.metastore.core.message.VersionRecord;
-import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.options.StartException;
@@ -21,7 +20,7 @@ public final class VersionGuard {
   /** Checks the store of a member that starts. */
   public static void start(PublishedViews views, DataDirectory directory)
       throws IOException, StartException {
-    VersionRecord stored = stored(views);
+    VersionRecord stored = views.query(StoredVersion::of);
     Optional<String> misfit = ClusterVersion.misfit(stored);
     if (misfit.isPresent()) {
       throw new StartException("data-dir", directory.path().toString(), misfit.get());
@@ -38,12 +37,6 @@ public final class VersionGuard {
       throw new StorageException("cannot raise the format of " + directory.path(), e);
     } catch (StartException e) {
       throw new IllegalStateException(e.getMessage(), e);
-    }
-  }
-
-  private static VersionRecord stored(PublishedViews views) {
-    try (PublishedView view = views.acquire()) {
-      return StoredVersion.of(view.view());
     }
   }
 }

@@ -3,7 +3,6 @@ package io.metastore.raft.membership;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.message.Member;
-import io.metastore.core.mvcc.PublishedView;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,9 +24,7 @@ final class MemberList {
 
   /** Returns the table of members; empty until the first leader has written it. */
   List<Member> table() {
-    try (PublishedView view = views.acquire()) {
-      return MemberTable.list(view.view());
-    }
+    return views.query(MemberTable::list);
   }
 
   /** Returns the table, or the founders while there is no table. */
@@ -62,8 +59,6 @@ final class MemberList {
   }
 
   boolean isRemovedFromTable(long member) {
-    try (PublishedView view = views.acquire()) {
-      return MemberTable.isRemoved(view.view(), member);
-    }
+    return views.query(view -> MemberTable.isRemoved(view, member));
   }
 }

@@ -17,7 +17,6 @@ import io.metastore.core.message.Proposal;
 import io.metastore.core.message.UpgradeStatus;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.message.VersionSupport;
-import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.Failures;
 import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.peer.PeerClient;
@@ -44,9 +43,7 @@ final class UpgradeFacade implements Upgrades {
 
   /** Returns the version as far as this member has applied the log. */
   VersionRecord stored() {
-    try (PublishedView view = views.acquire()) {
-      return StoredVersion.of(view.view());
-    }
+    return views.query(StoredVersion::of);
   }
 
   @Override
@@ -59,12 +56,7 @@ final class UpgradeFacade implements Upgrades {
     return consensus
         .readBarrier()
         .await(timeout)
-        .thenCompose(
-            passed -> {
-              try (PublishedView view = views.acquire()) {
-                return ask(MemberTable.list(view.view()));
-              }
-            })
+        .thenCompose(passed -> ask(views.query(MemberTable::list)))
         .thenApply(
             members ->
                 UpgradeStatus.newBuilder()

@@ -1,11 +1,13 @@
 package io.metastore.core.apply;
 
+import io.metastore.api.storage.StorageView;
 import io.metastore.core.auth.AuthState;
 import io.metastore.core.mvcc.DiskReaders;
 import io.metastore.core.mvcc.OperationCounts;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.reply.ExpectedReplies;
+import java.util.function.Function;
 
 /** Read side of the store: everything that was published. Thread-safe. */
 public interface PublishedViews {
@@ -15,6 +17,13 @@ public interface PublishedViews {
    * @throws io.metastore.api.error.MetastoreException with {@code STOPPED} if the source is closed
    */
   PublishedView acquire();
+
+  /** Reads from the view that {@link #acquire} returns. The result must not refer to the view. */
+  default <T> T query(Function<StorageView, T> reader) {
+    try (PublishedView view = acquire()) {
+      return reader.apply(view.view());
+    }
+  }
 
   /** Returns the newest published state. */
   StoreState state();

@@ -7,7 +7,6 @@ import io.metastore.raft.options.FileErrors;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -34,10 +33,8 @@ final class ArchiveAlarm {
   private final String name;
   private final NodeMetrics metrics;
   private final ReentrantLock lock = new ReentrantLock();
-  // Guarded by lock.
-  private final Set<Work> failing = EnumSet.noneOf(Work.class);
-  // Guarded by lock.
-  private final Map<Work, Set<String>> reasons = new EnumMap<>(Work.class);
+  // Guarded by lock. The work that fails now, with the reasons that were logged for it.
+  private final Map<Work, Set<String>> failing = new EnumMap<>(Work.class);
 
   // Guarded by lock. Beginning of the present failures, on the clock of System.nanoTime().
   private long sinceNanos;
@@ -61,9 +58,8 @@ final class ArchiveAlarm {
   }
 
   void failed(Work work, IOException cause) {
-    boolean begins = set(work, true);
     String reason = FileErrors.describe(cause);
-    if (addReason(work, reason) || begins) {
+    if (addReason(work, reason)) {
       LogLine.warn(LOG)
           .addKeyValue("name", name)
           .addKeyValue("part", work)
@@ -76,12 +72,19 @@ final class ArchiveAlarm {
   }
 
   /**
-   * Returns true if a reason is new in this outage. Numbers, as in names of files, do not count.
+   * Marks work as failing. Returns true if the reason is new in this outage. Numbers, as in names
+   * of files, do not count.
    */
   boolean addReason(Work work, String reason) {
     lock.lock();
     try {
-      Set<String> known = reasons.computeIfAbsent(work, any -> new HashSet<>());
+      if (canWrite()) {
+        sinceNanos = System.nanoTime();
+      }
+      Set<String> known = failing.computeIfAbsent(work, any -> new HashSet<>());
+      if (known.isEmpty()) {
+        metrics.archiveFailing(true);
+      }
       return known.size() < REASONS_MAX && known.add(reason.replaceAll("\\w*\\d\\w*", ""));
     } finally {
       lock.unlock();
@@ -89,7 +92,7 @@ final class ArchiveAlarm {
   }
 
   void succeeded(Work work) {
-    if (set(work, false)) {
+    if (endOutage(work)) {
       LogLine.info(LOG)
           .addKeyValue("name", name)
           .addKeyValue("part", work)
@@ -103,7 +106,7 @@ final class ArchiveAlarm {
   boolean isFailing(Work work) {
     lock.lock();
     try {
-      return failing.contains(work);
+      return failing.containsKey(work);
     } finally {
       lock.unlock();
     }
@@ -120,19 +123,15 @@ final class ArchiveAlarm {
   }
 
   private boolean canWrite() {
-    return !failing.contains(Work.LOG) && !failing.contains(Work.SNAPSHOT);
+    return !failing.containsKey(Work.LOG) && !failing.containsKey(Work.SNAPSHOT);
   }
 
   /** Returns true if this is a change. */
-  private boolean set(Work work, boolean fails) {
+  private boolean endOutage(Work work) {
     lock.lock();
     try {
-      if (canWrite()) {
-        sinceNanos = System.nanoTime();
-      }
-      boolean changed = fails ? failing.add(work) : failing.remove(work);
+      boolean changed = failing.remove(work) != null;
       if (changed) {
-        reasons.remove(work);
         metrics.archiveFailing(!failing.isEmpty());
       }
       return changed;

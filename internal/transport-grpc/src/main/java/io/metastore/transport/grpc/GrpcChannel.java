@@ -174,11 +174,7 @@ final class GrpcChannel implements PeerChannel {
 
   @Override
   public Frame read() throws IOException {
-    Duration timeout = readTimeout;
-    if (!inbox.await(timeout.isZero() ? Long.MAX_VALUE : timeout.toNanos())) {
-      throw new SocketTimeoutException("no answer within " + timeout);
-    }
-    return inbox.take();
+    return inbox.take(readTimeout);
   }
 
   private void end(IOException cause) {

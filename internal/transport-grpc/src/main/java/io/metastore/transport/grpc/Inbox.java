@@ -3,6 +3,8 @@ package io.metastore.transport.grpc;
 import io.metastore.raft.transport.Frame;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.locks.Condition;
@@ -60,30 +62,21 @@ final class Inbox {
     }
   }
 
-  /** Waits for an answer. Returns false if none has come in time. */
-  boolean await(long nanos) throws IOException {
+  /** Waits for the next answer. A timeout of zero is none, as for a socket. */
+  Frame take(Duration timeout) throws IOException {
     lock.lock();
     try {
-      long left = nanos;
+      long left = timeout.isZero() ? Long.MAX_VALUE : timeout.toNanos();
       while (answers.isEmpty() && end == null && left > 0) {
         left = arrived.awaitNanos(left);
       }
       if (answers.isEmpty()) {
         requireOpen();
+        throw new SocketTimeoutException("no answer within " + timeout);
       }
-      return !answers.isEmpty();
+      return answers.remove();
     } catch (InterruptedException e) {
       throw interrupted();
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /** Removes the answer that {@link #await} has found. */
-  Frame take() {
-    lock.lock();
-    try {
-      return answers.remove();
     } finally {
       lock.unlock();
     }

@@ -215,19 +215,17 @@ public final class SnapshotInstaller {
 
   /** Has the leader make a snapshot. Waits while the leader has too many for other members. */
   private PeerResponse begin(PeerAddress from) throws IOException, InterruptedException {
+    PeerRequest.Builder request =
+        PeerRequest.newBuilder()
+            .setSnapshotBegin(PeerNothing.getDefaultInstance())
+            .setEngine(provider.name());
     while (true) {
       try {
-        return ask(
-            from,
-            PeerRequest.newBuilder()
-                .setSnapshotBegin(PeerNothing.getDefaultInstance())
-                .setEngine(provider.name()),
-            BEGIN_MAX);
-      } catch (IOException e) {
-        if (!(e.getCause() instanceof ExecutionException failed
-            && failed.getCause() instanceof MetastoreException refused
+        return peers.ask(from, request, BEGIN_MAX).get(BEGIN_MAX.toMillis(), TimeUnit.MILLISECONDS);
+      } catch (ExecutionException | TimeoutException e) {
+        if (!(e.getCause() instanceof MetastoreException refused
             && refused.code() == ErrorCode.REQUEST_TOO_MANY_REQUESTS)) {
-          throw e;
+          throw new IOException("member " + from + " does not send its snapshot", e);
         }
       }
       TaskScope.pause(TURN_INTERVAL.toNanos());
@@ -293,15 +291,6 @@ public final class SnapshotInstaller {
   /** Returns the progress of the fetches. */
   public CopyProgress progress() {
     return progress;
-  }
-
-  private PeerResponse ask(PeerAddress from, PeerRequest.Builder request, Duration timeout)
-      throws IOException, InterruptedException {
-    try {
-      return peers.ask(from, request, timeout).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      throw new IOException("member " + from + " does not send its snapshot", e);
-    }
   }
 
   /**

@@ -139,8 +139,7 @@ public final class StoreReplacement {
   }
 
   private void replaceBy(SnapshotInstaller.Installed snapshot) {
-    Disposal disposal =
-        keeps.getAndSet(false) ? installer.folders()::keepReplaced : FileTrees::delete;
+    boolean keep = keeps.getAndSet(false);
     ReplaceableEngine.Retired before = parts.engine().replace(snapshot.engine());
     parts.stateMachine().reload();
     parts.compactor().storeReplaced(snapshot.state());
@@ -148,7 +147,7 @@ public final class StoreReplacement {
     Path oldFolder = folder;
     folder = snapshot.directory();
     // A platform thread: closing an engine is a long native call.
-    scope.forkPlatform("retired-store", () -> remove(before, oldFolder, disposal));
+    scope.forkPlatform("retired-store", () -> remove(before, oldFolder, keep));
     LogLine.info(LOG)
         .addKeyValue("applied-index", snapshot.state().appliedIndex())
         .addKeyValue("revision", snapshot.state().revision())
@@ -156,19 +155,17 @@ public final class StoreReplacement {
   }
 
   /** Removes a replaced store after its last view is closed. A slow client may delay that. */
-  private static void remove(ReplaceableEngine.Retired store, Path folder, Disposal disposal)
+  private void remove(ReplaceableEngine.Retired store, Path oldFolder, boolean keep)
       throws InterruptedException {
     store.close();
     try {
-      disposal.dispose(folder);
+      if (keep) {
+        installer.folders().keepReplaced(oldFolder);
+      } else {
+        FileTrees.delete(oldFolder);
+      }
     } catch (IOException e) {
       LOG.warn("replaced store not removed, the next start will remove it", e);
     }
-  }
-
-  /** Disposal of the files of a replaced store. */
-  @FunctionalInterface
-  private interface Disposal {
-    void dispose(Path folder) throws IOException;
   }
 }

@@ -59,11 +59,6 @@ public final class SerialConnection extends AbstractInterruptibleChannel {
     return known;
   }
 
-  private PeerChannel frames() throws IOException {
-    Greeting unused = peer();
-    return channel;
-  }
-
   /**
    * Sends a request and waits for its answer.
    *
@@ -72,10 +67,10 @@ public final class SerialConnection extends AbstractInterruptibleChannel {
    */
   public byte[] ask(RequestKind kind, byte[] body) throws IOException {
     long call = ++calls;
-    PeerChannel connected = frames();
+    Greeting unused = peer(); // connects
     try {
       begin();
-      connected.write(Frame.request(kind, call, body));
+      channel.write(Frame.request(kind, call, body));
       return answer(call);
     } finally {
       end(true);
@@ -83,7 +78,7 @@ public final class SerialConnection extends AbstractInterruptibleChannel {
   }
 
   private byte[] answer(long call) throws IOException {
-    Frame answer = frames().read();
+    Frame answer = channel.read();
     if (answer.call() != call) {
       throw new ProtocolException(
           "answer to call " + answer.call() + " instead of " + call + " from " + address);

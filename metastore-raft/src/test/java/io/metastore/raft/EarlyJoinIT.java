@@ -9,6 +9,7 @@ import io.metastore.raft.transport.RequestHandler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -36,7 +37,9 @@ class EarlyJoinIT {
         PeerListener port =
             PeerListener.open(
                 "a",
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), members.url("a").getPort()),
+                List.of(
+                    new InetSocketAddress(
+                        InetAddress.getLoopbackAddress(), members.url("a").getPort())),
                 LocalPeer.unsecured(new Greeting(7, 1)),
                 founder)) {
       members.assertRefused("the second answer", members.ofThree("b"));

@@ -181,7 +181,8 @@ class EmbeddedJoinIT {
                       .toByteArray());
       URI old = members.url("old");
       try (PeerListener port =
-          PeerListener.open("old", socket(old), LocalPeer.unsecured(new Greeting(7, 1)), earlier)) {
+          PeerListener.open(
+              "old", List.of(socket(old)), LocalPeer.unsecured(new Greeting(7, 1)), earlier)) {
         members.assertRefused("earlier release", members.joiner("new", old));
         assertTrue(Files.notExists(temp.resolve("new")));
         assertEquals(5, members.open(members.joiner("added", old)).status().member().id());
@@ -206,7 +207,7 @@ class EmbeddedJoinIT {
       URI url = members.url("voter");
       try (PeerListener port =
           PeerListener.open(
-              "voter", socket(url), LocalPeer.unsecured(new Greeting(7, 1)), handler)) {
+              "voter", List.of(socket(url)), LocalPeer.unsecured(new Greeting(7, 1)), handler)) {
         members.assertRefused(
             "the second answer",
             members.joiner("new", url).withBootstrap(Bootstrap.Join.asReplica(List.of(url))));

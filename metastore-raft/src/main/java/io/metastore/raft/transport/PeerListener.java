@@ -13,17 +13,6 @@ import java.util.List;
 public record PeerListener(PeerPort port, IncomingConnections callers) implements AutoCloseable {
 
   /**
-   * Listens on an address.
-   *
-   * @throws IOException if the address cannot be used
-   */
-  public static PeerListener open(
-      String name, InetSocketAddress address, LocalPeer own, RequestHandler handler)
-      throws IOException {
-    return open(name, List.of(address), own, handler);
-  }
-
-  /**
    * Listens on all addresses, or on none.
    *
    * @param addresses hosts and ports, and files of Unix sockets

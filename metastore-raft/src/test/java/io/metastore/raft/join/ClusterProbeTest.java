@@ -27,7 +27,7 @@ class ClusterProbeTest {
     try (PeerListener member =
         PeerListener.open(
             "test",
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
             LocalPeer.unsecured(new Greeting(7, 1)),
             (from, kind, question) -> CompletableFuture.completedFuture(answer.toByteArray()))) {
       return new ClusterProbe(LocalPeer.unsecured(Greeting.STRANGER))
@@ -50,7 +50,7 @@ class ClusterProbeTest {
         PeerListener silent =
             PeerListener.open(
                 "test",
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
                 LocalPeer.unsecured(new Greeting(7, 1)),
                 (from, kind, question) -> {
                   asked.countDown();

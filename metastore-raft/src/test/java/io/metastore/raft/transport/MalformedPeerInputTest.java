@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -83,7 +84,7 @@ final class MalformedPeerInputTest {
     try (PeerListener listener =
             PeerListener.open(
                 "test",
-                any,
+                List.of(any),
                 LocalPeer.unsecured(SERVER),
                 (from, kind, body) -> CompletableFuture.completedFuture(body));
         PeerLink link = new PeerLink("test", LocalPeer.unsecured(CLIENT), TestTimer.SHARED, LONG);

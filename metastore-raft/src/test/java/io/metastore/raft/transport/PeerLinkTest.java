@@ -62,7 +62,7 @@ class PeerLinkTest {
   private PeerListener listen(int port) throws IOException {
     return PeerListener.open(
         "test",
-        new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+        List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)),
         end(SERVER),
         (from, kind, body) -> handler.handle(from, kind, body));
   }

@@ -66,7 +66,7 @@ final class PeerTlsTest {
     listener =
         PeerListener.open(
             "test",
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
             LocalPeer.secured(new Greeting(7, 1), serving),
             (from, kind, body) -> {
               SERVED.add(kind);

@@ -17,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 
 /** Ports and connections of a test, which are closed together. For one thread. */
 final class Ends {
@@ -57,7 +58,7 @@ final class Ends {
 
   PeerListener listen(LocalPeer own, RequestHandler handler) throws IOException {
     InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-    return keep(PeerListener.open("ends", address, own, handler));
+    return keep(PeerListener.open("ends", List.of(address), own, handler));
   }
 
   SerialConnection connect(LocalPeer own) {

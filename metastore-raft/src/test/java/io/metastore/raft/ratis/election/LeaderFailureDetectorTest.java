@@ -142,7 +142,7 @@ class LeaderFailureDetectorTest {
     PeerListener greeting =
         PeerListener.open(
             "leader",
-            member.others(),
+            List.of(member.others()),
             LocalPeer.unsecured(greeting(LEADER)),
             (from, kind, body) -> new CompletableFuture<>());
     try (greeting) {
@@ -162,7 +162,7 @@ class LeaderFailureDetectorTest {
     PeerListener other =
         PeerListener.open(
             "other",
-            member.others(),
+            List.of(member.others()),
             LocalPeer.unsecured(greeting(CANDIDATE)),
             (from, kind, body) -> new CompletableFuture<>());
     try (other) {

@@ -10,6 +10,7 @@ import io.metastore.raft.transport.RequestKind;
 import io.metastore.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,8 @@ class EarlierReleaseTest {
     LocalPeer earlier = LocalPeer.unsecured(LoneFollower.greeting(2));
     try (LoneFollower member = new LoneFollower(temp, false, false);
         PeerListener port =
-            PeerListener.open("earlier", member.others(), earlier, EarlierReleaseTest::answer)) {
+            PeerListener.open(
+                "earlier", List.of(member.others()), earlier, EarlierReleaseTest::answer)) {
       PeerServer peers = (PeerServer) member.division().getRaftServer().getServerRpc();
       Await.until("it is admitted", peers.settings().member().incarnation()::isAdmitted);
     }

@@ -1,10 +1,10 @@
 package io.metastore.raft.ratis;
 
+import io.metastore.core.task.Signals;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.task.Ticks;
 import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.raft.log.ReadIndex;
-import io.metastore.raft.log.Wakeup;
 import io.metastore.raft.ratis.peer.RatisIds;
 import io.metastore.raft.ratis.read.Confirmation;
 import io.metastore.raft.transport.Lane;
@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /** Requests of a member to its leader: entries, and questions for read indexes. Thread-safe. */
@@ -26,7 +27,9 @@ final class LeaderLinks {
   private final Duration timeout;
   // Requests without an outcome, each with the leader that was asked.
   private final Map<CompletableFuture<byte[]>, RaftPeerId> pending = new ConcurrentHashMap<>();
-  private final Wakeup anyPending = new Wakeup(() -> !pending.isEmpty());
+  private final Semaphore wake = new Signals();
+  // True while the loop for deposed leaders sleeps, because no request is pending.
+  private volatile boolean idle;
 
   LeaderLinks(RatisServer ratis, Duration timeout) {
     this.ratis = ratis;
@@ -70,8 +73,16 @@ final class LeaderLinks {
                         new RetryableException("the leader did not answer", failure)));
     pending.put(outcome, leader);
     var unused = outcome.whenComplete((answer, failure) -> pending.remove(outcome));
-    anyPending.check();
+    watchLeader();
     return outcome;
+  }
+
+  /** Wakes the loop for deposed leaders, because a request to the leader is pending. */
+  private void watchLeader() {
+    if (idle) {
+      idle = false;
+      wake.release();
+    }
   }
 
   /**
@@ -80,8 +91,13 @@ final class LeaderLinks {
    */
   void abandonDeposedLoop() throws InterruptedException {
     while (true) {
-      anyPending.await();
+      idle = true;
+      if (pending.isEmpty()) {
+        wake.acquire();
+      }
+      idle = false;
       TaskScope.pause(Ticks.untilNext(DEPOSED_INTERVAL));
+      wake.drainPermits();
       abandonDeposed();
     }
   }

@@ -173,9 +173,6 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
       ChannelPipeline pipeline = ctx.pipeline();
       pipeline.addAfter(ctx.name(), null, InternalProtocolNegotiators.grpcNegotiationHandler(grpc));
       pipeline.addAfter(ctx.name(), null, new DataFrameCopier());
-      if (security == null) {
-        pipeline.addBefore(ctx.name(), null, new WriteCoalescer());
-      }
       ctx.fireUserEventTriggered(
           InternalProtocolNegotiationEvent.withAttributes(
               InternalProtocolNegotiationEvent.getDefault(), attributes.build()));

@@ -33,14 +33,11 @@ final class Database implements AutoCloseable {
   // Indexed by Keyspace.ordinal(), as every read and every operation of a batch looks one up. The
   // disk has the names of the families, not their order.
   private final ColumnFamilyHandle[] families;
-  // Read once, as each needs a native call.
-  private final int[] familyIds;
 
   private Database(RocksDB rocks, NativeOptions options, List<ColumnFamilyHandle> handles) {
     this.rocks = rocks;
     this.options = options;
     this.families = handles.toArray(new ColumnFamilyHandle[0]);
-    this.familyIds = handles.stream().mapToInt(ColumnFamilyHandle::getID).toArray();
   }
 
   /** Opens a database for reads and writes. */
@@ -131,12 +128,6 @@ final class Database implements AutoCloseable {
   @SuppressWarnings("EnumOrdinal")
   ColumnFamilyHandle family(Keyspace keyspace) {
     return families[keyspace.ordinal()];
-  }
-
-  /** Returns the id of a keyspace's column family in a serialized batch. */
-  @SuppressWarnings("EnumOrdinal")
-  int familyId(Keyspace keyspace) {
-    return familyIds[keyspace.ordinal()];
   }
 
   /** Returns the column families of all keyspaces, and RocksDB's default one. */

@@ -94,7 +94,8 @@ final class RocksDbEngine implements StorageEngine {
     }
     enter();
 
-    try (org.rocksdb.WriteBatch encoded = BatchEncoder.toNative(batch, database)) {
+    try (var encoded = new org.rocksdb.WriteBatch(BatchEncoder.capacityBytes(batch))) {
+      batch.forEach(new BatchEncoder(directory, database, encoded));
       fileRate.addCommit(batch.bytes());
       database.rocks().write(database.options().write(), encoded);
     } catch (RocksDBException e) {

@@ -31,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.ColumnFamilyDescriptor;
-import org.rocksdb.RocksDBException;
 
 final class RocksDbEngineTest {
   private final RocksDbEngineProvider provider = new RocksDbEngineProvider();
@@ -57,41 +56,6 @@ final class RocksDbEngineTest {
     assertTrue(String.valueOf(refusal.getMessage()).contains("beyond U+FFFF"), refusal::getMessage);
     try (Stream<Path> files = Files.list(directory)) {
       assertEquals(Set.of(named, emoji), files.collect(Collectors.toSet()));
-    }
-  }
-
-  @Test
-  void serializedBatchIsWhatRocksDbWrites() throws RocksDBException {
-    WriteBatch batch = new WriteBatch();
-    // Lengths around the limits at which a varint needs one more byte.
-    for (int length : new int[] {0, 1, 127, 128, 16_383, 16_384, 2_097_151, 2_097_152}) {
-      batch.put(Keyspace.LOG, new byte[length % 20_000], new byte[length]);
-      batch.delete(Keyspace.MEMBER, new byte[length]);
-    }
-    try (Database database =
-            Database.open(directory, RocksDbSettings.of(StorageOptions.of(directory)), true);
-        var expected = new org.rocksdb.WriteBatch()) {
-      batch.forEach(
-          new WriteBatch.Visitor() {
-            @Override
-            public void put(Keyspace keyspace, byte[] key, byte[] value) {
-              try {
-                expected.put(database.family(keyspace), key, value);
-              } catch (RocksDBException e) {
-                throw new AssertionError(e);
-              }
-            }
-
-            @Override
-            public void delete(Keyspace keyspace, byte[] key) {
-              try {
-                expected.delete(database.family(keyspace), key);
-              } catch (RocksDBException e) {
-                throw new AssertionError(e);
-              }
-            }
-          });
-      assertArrayEquals(expected.data(), BatchEncoder.encode(batch, database));
     }
   }
 

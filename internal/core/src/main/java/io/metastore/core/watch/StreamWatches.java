@@ -1,7 +1,9 @@
 package io.metastore.core.watch;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Guarded by the stream's lock.
  */
 final class StreamWatches {
-  private final WatchTable table = new WatchTable();
+  private final Map<Long, Watcher> table = HashMap.newHashMap(1);
   private final WatchMemory memory;
   private @Nullable List<Watcher> parked;
   private long nextId;
@@ -24,7 +26,7 @@ final class StreamWatches {
 
   /** Returns a watcher by its id; null if there is none. */
   @Nullable Watcher find(long id) {
-    return table.find(id);
+    return table.get(id);
   }
 
   /**
@@ -35,14 +37,14 @@ final class StreamWatches {
     if (asked != 0) {
       return asked;
     }
-    while (table.find(nextId) != null) {
+    while (table.containsKey(nextId)) {
       nextId++;
     }
     return nextId++;
   }
 
   void add(Watcher watch) {
-    table.add(watch);
+    table.put(watch.id(), watch);
     memory.add(watch);
   }
 
@@ -53,9 +55,7 @@ final class StreamWatches {
 
   /** Returns the watchers that the client has not cancelled. */
   List<Watcher> running() {
-    List<Watcher> all = new ArrayList<>(table.size());
-    table.forEach(all::add);
-    return all;
+    return new ArrayList<>(table.values());
   }
 
   /** Parks a watcher until the stream is ready. */
@@ -93,14 +93,12 @@ final class StreamWatches {
    * hub.
    */
   boolean areAllAt(long position) {
-    int[] seen = new int[2];
-    table.forEach(
-        watch -> {
-          if (watch.state != Watcher.State.CANCELED) {
-            seen[watch.isAt(position) ? 0 : 1]++;
-          }
-        });
-    return seen[0] > 0 && seen[1] == 0;
+    List<Watcher> active = active();
+    return !active.isEmpty() && active.stream().allMatch(watch -> watch.isAt(position));
+  }
+
+  private List<Watcher> active() {
+    return table.values().stream().filter(watch -> watch.state != Watcher.State.CANCELED).toList();
   }
 
   /**
@@ -119,32 +117,24 @@ final class StreamWatches {
    * @return true if a watcher wants notices
    */
   boolean forEachQuiet(long position, LongConsumer ids) {
-    boolean[] wanted = new boolean[1];
-    table.forEach(
-        watch -> {
-          if (watch.notifiesProgress() && watch.state != Watcher.State.CANCELED) {
-            wanted[0] = true;
-            if (!watch.clearBusy() && watch.isAt(position)) {
-              ids.accept(watch.id());
-            }
-          }
-        });
-    progressScheduled = wanted[0];
+    progressScheduled = false;
+    for (Watcher watch : active()) {
+      if (watch.notifiesProgress()) {
+        progressScheduled = true;
+        if (!watch.clearBusy() && watch.isAt(position)) {
+          ids.accept(watch.id());
+        }
+      }
+    }
     return progressScheduled;
   }
 
   /** Ends all watchers. Returns those that had not ended before. */
   List<Watcher> cancelAll() {
     parked = null;
-    List<Watcher> gone = new ArrayList<>(table.size());
-    table.forEach(
-        watch -> {
-          memory.remove(watch);
-          if (watch.state != Watcher.State.CANCELED) {
-            watch.state = Watcher.State.CANCELED;
-            gone.add(watch);
-          }
-        });
+    table.values().forEach(memory::remove);
+    List<Watcher> gone = active();
+    gone.forEach(watch -> watch.state = Watcher.State.CANCELED);
     return gone;
   }
 

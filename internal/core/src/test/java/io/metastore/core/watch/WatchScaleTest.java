@@ -34,7 +34,9 @@ final class WatchScaleTest {
 
   @Test
   void anIdleWatchCostsAFewHundredBytes() {
-    try (WatchedStore store = new WatchedStore(directory, WatchedStore.options())) {
+    WatchMemory memory = WatchedStore.memory(64 << 20);
+    try (WatchedStore store =
+        new WatchedStore(directory, WatchedStore.options(), memory, WatchLimits.DEFAULT)) {
       store.put("warm", "");
       List<Client> clients = new ArrayList<>();
       for (int i = 0; i < STREAMS; i++) {
@@ -59,6 +61,8 @@ final class WatchScaleTest {
       long each = (usedAfterCollection() - before) / all;
       System.out.println("bytes per idle watch: " + each);
       assertTrue(each < 400, "an idle watch costs " + each + " bytes");
+      long counted = memory.watches().bytes() / all;
+      assertTrue(each <= counted, "the budget counts " + counted + " of " + each + " bytes");
       for (int i = 0; i < STREAMS; i++) {
         store.put("/registry/pods/%03d/%06d".formatted(i, i * 7), "");
         assertEquals(i * 7L, clients.get(i).next().getWatchId());

@@ -1,23 +1,28 @@
 package io.metastore.core.watch;
 
-import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Subscribers of one key. {@link RangeGroup} is the same for a range. */
-class SubscriberGroup {
+/** Subscribers of one key or range. It is a node of {@link SubscriberIndex}. */
+final class SubscriberGroup {
   final byte[] from;
-  // Hash of the key in a hash table, or random priority in a tree.
-  final int hash;
-  // Next group in the same bucket.
-  @Nullable SubscriberGroup link;
+  // The end of a range, which it excludes. For a single key, that key.
+  final byte[] to;
+  final int priority = ThreadLocalRandom.current().nextInt();
+  @Nullable SubscriberGroup left;
+  @Nullable SubscriberGroup right;
+  // The largest end in this subtree.
+  byte[] toMax;
   private @Nullable Subscriber head;
 
-  SubscriberGroup(byte[] from, int hash) {
+  SubscriberGroup(byte[] from, byte[] to) {
     this.from = from;
-    this.hash = hash;
+    this.to = to;
+    this.toMax = to;
   }
 
-  final void add(Subscriber subscriber) {
+  void add(Subscriber subscriber) {
     Subscriber first = head;
     subscriber.group = this;
     subscriber.after = first;
@@ -28,7 +33,7 @@ class SubscriberGroup {
   }
 
   /** Removes a subscriber. Returns true if none is left. */
-  final boolean remove(Subscriber subscriber) {
+  boolean remove(Subscriber subscriber) {
     Subscriber before = subscriber.before;
     Subscriber after = subscriber.after;
     if (before == null) {
@@ -45,14 +50,9 @@ class SubscriberGroup {
     return head == null;
   }
 
-  final void addTo(List<Subscriber> all) {
+  void forEach(Consumer<Subscriber> consumer) {
     for (Subscriber s = head; s != null; s = s.after) {
-      all.add(s);
+      consumer.accept(s);
     }
-  }
-
-  /** Returns the first subscriber. The others follow through {@link Subscriber#after}. */
-  final @Nullable Subscriber first() {
-    return head;
   }
 }

@@ -59,10 +59,11 @@ record CountChanges(List<Delta> deltas, Revision position, long entries, long cr
           position = log.entry().revision();
           break;
         }
-        if (log.keysAdded() != 0) {
-          deltas.add(new Delta(log.entry().key(), log.keysAdded()));
+        int added = log.entry().keysAdded();
+        if (added != 0) {
+          deltas.add(new Delta(log.entry().key(), added));
           bytes += deltas.getLast().bytes();
-          creations += Math.max(0, log.keysAdded());
+          creations += Math.max(0, added);
         }
       }
     }

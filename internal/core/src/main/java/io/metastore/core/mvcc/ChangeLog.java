@@ -1,11 +1,6 @@
 package io.metastore.core.mvcc;
 
-import io.metastore.api.storage.Cursor;
-import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
-import io.metastore.api.storage.ScanDirection;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChangeLog implements AutoCloseable {
   private final ReadState state;
-  private final Revision from;
-  private final Cursor pages;
-  private Iterator<LogEntry> page = Collections.emptyIterator();
-
+  private final LogCursor entries;
   // True if the last record was in VERSIONS. The next record is looked for in the same keyspace
   // first: changes that are close in time were mostly either all overwritten, or not at all.
   // The threads of a prefetch share this guess.
@@ -29,9 +21,7 @@ public final class ChangeLog implements AutoCloseable {
 
   private ChangeLog(ReadState state, Revision from) {
     this.state = state;
-    this.from = from;
-    KeyRange ahead = KeyRange.from(from.encoded());
-    this.pages = state.view().scan(Keyspace.LOG, ahead, ScanDirection.FORWARD);
+    this.entries = new LogCursor(state.view(), from, new Revision(state.revisionToRead() + 1, 0));
   }
 
   /**
@@ -50,27 +40,13 @@ public final class ChangeLog implements AutoCloseable {
 
   /** Returns the next event; null after the last one of the view's revision. */
   public @Nullable KeyEvent next() {
-    while (page.hasNext() || nextPage()) {
-      LogEntry entry = page.next();
-      if (entry.revision().main() > state.revisionToRead()) {
-        return null;
-      }
-      if (entry.revision().compareTo(from) >= 0) {
-        return new Logged(entry);
-      }
-    }
-    return null;
-  }
-
-  private boolean nextPage() {
-    page = pages.next() ? LogPage.decode(pages.value()).iterator() : Collections.emptyIterator();
-    return page.hasNext();
+    return entries.next() ? new Logged(entries.entry()) : null;
   }
 
   /** Ends the scan. The events remain usable. */
   @Override
   public void close() {
-    pages.close();
+    entries.close();
   }
 
   /** Event from the LOG keyspace. */

@@ -5,10 +5,10 @@ import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.ScanDirection;
 import io.metastore.api.storage.StorageView;
+import java.util.List;
 
 /**
- * Cursor over a section of LOG, for readers that need few of them: it creates no object for an
- * entry that is only passed. It starts before the first entry.
+ * Cursor over a section of LOG. It starts before the first entry.
  *
  * <p>Belongs to one thread. Must be closed before the view that it reads.
  */
@@ -16,7 +16,8 @@ public final class LogCursor implements AutoCloseable {
   private final Revision from;
   private final Revision to;
   private final Cursor pages;
-  private LogPageReader page = new LogPageReader(new byte[0]);
+  private List<LogEntry> page = List.of();
+  private int at = -1;
 
   /** Opens a cursor over the entries from one revision on, and before another. */
   public LogCursor(StorageView view, Revision from, Revision to) {
@@ -28,24 +29,21 @@ public final class LogCursor implements AutoCloseable {
   /** Moves to the next entry. Returns false if there is none. */
   public boolean next() {
     do {
-      while (!page.next()) {
+      at++;
+      while (at >= page.size()) {
         if (!pages.next()) {
           return false;
         }
-        page = new LogPageReader(pages.value());
+        page = LogPage.decode(pages.value());
+        at = 0;
       }
-    } while (page.isBefore(from));
-    return page.isBefore(to);
-  }
-
-  /** Returns the entry's change of the number of live keys; see {@link LogEntry#keysAdded}. */
-  public int keysAdded() {
-    return page.keysAdded();
+    } while (entry().revision().compareTo(from) < 0);
+    return entry().revision().compareTo(to) < 0;
   }
 
   /** Returns the entry. */
   public LogEntry entry() {
-    return page.entry();
+    return page.get(at);
   }
 
   @Override

@@ -19,12 +19,10 @@ public record LogEntry(Revision revision, byte[] key, boolean delete, Optional<R
 
   /** Returns the change of the number of live keys: 1 for a creation, -1 for a deletion, or 0. */
   public int keysAdded() {
-    return replaced.isEmpty() ? 1 : keysAdded(delete, replaced.get().main());
-  }
-
-  /** Returns the same for an entry that has replaced a version. */
-  static int keysAdded(boolean delete, long replacedMain) {
-    return delete && replacedMain != NOT_RETAINED.main() ? -1 : 0;
+    if (replaced.isEmpty()) {
+      return 1;
+    }
+    return delete && replaced.get().main() != NOT_RETAINED.main() ? -1 : 0;
   }
 
   static LogEntry put(Revision revision, byte[] key, @Nullable KeyRecord replaced) {

@@ -1,12 +1,15 @@
 package io.metastore.core.mvcc;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import io.metastore.api.storage.Keyspace;
+import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.WriteBatch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Page of the LOG keyspace: several consecutive entries in one row. An engine has one row where it
@@ -29,9 +32,9 @@ public final class LogPage {
   /** Room for some hundred entries with keys of usual length; half a block of an engine's file. */
   static final int BYTES_MAX = 4096;
 
-  static final int CREATE = 0;
-  static final int UPDATE = 1;
-  static final int DELETE = 2;
+  private static final int CREATE = 0;
+  private static final int UPDATE = 1;
+  private static final int DELETE = 2;
 
   // The kind, two revisions of a varint64 and a varint32 each, and the length of the key.
   private static final int ENTRY_BYTES_MAX = 1 + 2 * (10 + 5) + 5;
@@ -39,11 +42,31 @@ public final class LogPage {
   private final List<LogEntry> entries = new ArrayList<>();
   private int bytes;
 
-  /** Returns the entries of a stored page, in their order. */
+  /**
+   * Returns the entries of a stored page, in their order.
+   *
+   * @throws StorageException if the page is damaged
+   */
   public static List<LogEntry> decode(byte[] value) {
     List<LogEntry> entries = new ArrayList<>();
-    for (LogPageReader page = new LogPageReader(value); page.next(); ) {
-      entries.add(page.entry());
+    CodedInputStream in = CodedInputStream.newInstance(value);
+    try {
+      long main = 0;
+      while (!in.isAtEnd()) {
+        int kind = in.readUInt32();
+        if (kind < CREATE || kind > DELETE) {
+          throw new StorageException("a page of the change log has an entry of kind " + kind);
+        }
+        main += in.readUInt64();
+        Revision revision = new Revision(main, in.readUInt32());
+        Optional<Revision> replaced =
+            kind == CREATE
+                ? Optional.empty()
+                : Optional.of(new Revision(main - in.readUInt64(), in.readUInt32()));
+        entries.add(new LogEntry(revision, in.readByteArray(), kind == DELETE, replaced));
+      }
+    } catch (IOException e) {
+      throw new StorageException("a page of the change log is damaged: " + e.getMessage(), e);
     }
     return entries;
   }

@@ -108,8 +108,8 @@ public final class RangeCounter {
         if (entriesLeft-- == 0) {
           return Optional.empty();
         }
-        if (log.keysAdded() != 0 && spans.range().contains(log.entry().key())) {
-          added += log.keysAdded();
+        if (spans.range().contains(log.entry().key())) {
+          added += log.entry().keysAdded();
         }
       }
     }

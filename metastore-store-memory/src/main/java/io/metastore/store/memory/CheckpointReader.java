@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,6 +28,9 @@ final class CheckpointReader {
   private static final Pattern RELEASE = Pattern.compile("release=(\\p{Graph}+)\n");
   private static final int RELEASE_BYTES_MAX = 128;
 
+  /** Number of the edit that fills the trees. No commit has it, so none changes them in place. */
+  private static final long LOADING_EDIT = -1;
+
   private static final Map<String, Keyspace> KEYSPACES = new HashMap<>();
 
   static {
@@ -39,7 +43,8 @@ final class CheckpointReader {
   private final DataInputStream in;
   private final long fileBytes;
   private final boolean keepsEntries;
-  private final Map<Keyspace, TreeBuilder> builders = new EnumMap<>(Keyspace.class);
+  private final Map<Keyspace, byte[]> lastKeys = new EnumMap<>(Keyspace.class);
+  private final ContentsEdit contents = new ContentsEdit(Contents.empty(), LOADING_EDIT);
   private byte[] buffer = new byte[CheckpointFormat.BLOCK_BYTES];
   private int blocks;
   private long entries;
@@ -94,12 +99,7 @@ final class CheckpointReader {
     if (in.read() >= 0) {
       throw damaged(file, "it has data after its end block", null);
     }
-    Map<Keyspace, Tree> trees = new EnumMap<>(Keyspace.class);
-    for (Keyspace keyspace : Keyspace.values()) {
-      TreeBuilder builder = builders.get(keyspace);
-      trees.put(keyspace, builder == null ? Tree.EMPTY : builder.build());
-    }
-    return new Contents(trees, 0);
+    return new Contents(contents.done().trees(), 0);
   }
 
   // Returns false at the end block.
@@ -132,11 +132,13 @@ final class CheckpointReader {
   }
 
   private void readEntries(Keyspace keyspace, ByteBuffer body, int count) {
-    TreeBuilder builder = builders.computeIfAbsent(keyspace, k -> new TreeBuilder());
     for (int i = 0; i < count; i++) {
       int keyBytes = body.getInt();
       int valueBytes = body.getInt();
-      if (!builder.add(bytes(body, keyBytes), bytes(body, valueBytes))) {
+      byte[] key = bytes(body, keyBytes);
+      contents.put(keyspace, key, bytes(body, valueBytes));
+      byte[] last = lastKeys.put(keyspace, key);
+      if (last != null && Arrays.compareUnsigned(last, key) >= 0) {
         throw damaged(file, "the keys of block " + blocks + " are out of order", null);
       }
     }

@@ -4,17 +4,12 @@ import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.WriteBatch;
 import java.util.EnumMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Changes of one batch to all keyspaces. Not thread-safe: it is used by one commit. */
 final class ContentsEdit implements WriteBatch.Visitor {
   private final Contents before;
   private final long edit;
   private final Map<Keyspace, TreeEdit> edits = new EnumMap<>(Keyspace.class);
-
-  // Cached, as successive operations are mostly on the same keyspace.
-  private @Nullable Keyspace lastKeyspace;
-  private @Nullable TreeEdit lastEdit;
 
   ContentsEdit(Contents before, long edit) {
     this.before = before;
@@ -32,11 +27,7 @@ final class ContentsEdit implements WriteBatch.Visitor {
   }
 
   private TreeEdit tree(Keyspace keyspace) {
-    if (lastEdit == null || keyspace != lastKeyspace) {
-      lastEdit = edits.computeIfAbsent(keyspace, k -> new TreeEdit(before.tree(k), edit));
-      lastKeyspace = keyspace;
-    }
-    return lastEdit;
+    return edits.computeIfAbsent(keyspace, k -> new TreeEdit(before.tree(k), edit));
   }
 
   /** Returns the contents with all changes. */

@@ -31,7 +31,7 @@ final class TreeEdit {
   private byte[] separator = new byte[0];
   private boolean removed;
 
-  /** Begins an edit of {@code tree} whose number is above 0 and above those of earlier edits. */
+  /** Begins an edit of {@code tree} whose number is neither 0 nor that of an earlier edit. */
   TreeEdit(Tree tree, long edit) {
     this.edit = edit;
     this.root = tree.root();

@@ -130,15 +130,15 @@ final class TreeTest {
 
   @Test
   void builtTreesHoldEntriesOfAnyNumber() {
-    for (int size : new int[] {0, 1, 27, 28, 29, 56, 783, 784, 785, MANY}) {
-      TreeBuilder builder = new TreeBuilder();
+    for (int size : new int[] {0, 1, 31, 32, 33, 64, 1023, 1024, 1025, MANY}) {
+      TreeEdit builder = new TreeEdit(Tree.EMPTY, -1);
       NavigableMap<byte[], byte[]> map = new TreeMap<>(Arrays::compareUnsigned);
       for (int i = 0; i < size; i++) {
         byte[] value = key(i);
-        assertTrue(builder.add(key(i), value));
+        builder.put(key(i), value);
         map.put(key(i), value);
       }
-      Tree tree = builder.build();
+      Tree tree = builder.done();
       assertHolds(map, tree);
       TreeEdit edit = new TreeEdit(tree, 1);
       for (int i = 0; i < size; i += 3) {
@@ -147,15 +147,5 @@ final class TreeTest {
       }
       assertHolds(map, edit.done());
     }
-  }
-
-  @Test
-  void builderRefusesKeysOutOfOrder() {
-    TreeBuilder builder = new TreeBuilder();
-    assertTrue(builder.add(key(5), key(1)));
-    assertFalse(builder.add(key(5), key(2)));
-    assertFalse(builder.add(key(4), key(2)));
-    assertTrue(builder.add(key(6), key(2)));
-    assertEquals(2, builder.build().entries());
   }
 }

@@ -1,8 +1,9 @@
 package io.metastore.api.storage;
 
-import java.util.Arrays;
-import java.util.BitSet;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Ordered list of puts and deletes that an engine commits atomically. If two operations have the
@@ -21,14 +22,11 @@ public final class WriteBatch {
     void delete(Keyspace keyspace, byte[] key);
   }
 
-  private static final int INITIAL_OPERATIONS = 64;
+  // The value of a delete is null. Nothing compares these records, so the arrays are not wrapped.
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Operation(Keyspace keyspace, byte[] key, byte @Nullable [] value) {}
 
-  private Keyspace[] keyspaces = new Keyspace[INITIAL_OPERATIONS];
-  private byte[][] keys = new byte[INITIAL_OPERATIONS][];
-  // The element for a delete is never read.
-  private byte[][] values = new byte[INITIAL_OPERATIONS][];
-  private final BitSet deletes = new BitSet(INITIAL_OPERATIONS);
-  private int size;
+  private final List<Operation> operations = new ArrayList<>();
   private long bytes;
 
   /** Creates an empty batch. */
@@ -42,8 +40,7 @@ public final class WriteBatch {
    */
   public void put(Keyspace keyspace, byte[] key, byte[] value) {
     Objects.requireNonNull(value, "value");
-    add(keyspace, key);
-    values[size - 1] = value;
+    add(keyspace, key, value);
     bytes += value.length;
   }
 
@@ -53,32 +50,24 @@ public final class WriteBatch {
    * @param key kept without a copy
    */
   public void delete(Keyspace keyspace, byte[] key) {
-    add(keyspace, key);
-    deletes.set(size - 1);
+    add(keyspace, key, null);
   }
 
-  private void add(Keyspace keyspace, byte[] key) {
+  private void add(Keyspace keyspace, byte[] key, byte @Nullable [] value) {
     Objects.requireNonNull(keyspace, "keyspace");
     Objects.requireNonNull(key, "key");
-    if (size == keyspaces.length) {
-      keyspaces = Arrays.copyOf(keyspaces, 2 * size);
-      keys = Arrays.copyOf(keys, 2 * size);
-      values = Arrays.copyOf(values, 2 * size);
-    }
-    keyspaces[size] = keyspace;
-    keys[size] = key;
-    size++;
+    operations.add(new Operation(keyspace, key, value));
     bytes += key.length;
   }
 
   /** Returns the number of operations. */
   public int size() {
-    return size;
+    return operations.size();
   }
 
   /** Returns true if there are no operations. */
   public boolean isEmpty() {
-    return size == 0;
+    return operations.isEmpty();
   }
 
   /** Returns the total size of all keys and values in bytes. */
@@ -88,22 +77,19 @@ public final class WriteBatch {
 
   /** Passes the operations to a visitor, in the order in which they were added. */
   public void forEach(Visitor visitor) {
-    for (int i = 0; i < size; i++) {
-      if (deletes.get(i)) {
-        visitor.delete(keyspaces[i], keys[i]);
+    for (Operation operation : operations) {
+      byte[] value = operation.value();
+      if (value == null) {
+        visitor.delete(operation.keyspace(), operation.key());
       } else {
-        visitor.put(keyspaces[i], keys[i], values[i]);
+        visitor.put(operation.keyspace(), operation.key(), value);
       }
     }
   }
 
   /** Removes all operations, so that the batch can be filled again. */
   public void clear() {
-    Arrays.fill(keyspaces, 0, size, null);
-    Arrays.fill(keys, 0, size, null);
-    Arrays.fill(values, 0, size, null);
-    deletes.clear();
-    size = 0;
+    operations.clear();
     bytes = 0;
   }
 }

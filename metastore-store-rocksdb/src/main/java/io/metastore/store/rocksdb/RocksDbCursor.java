@@ -1,6 +1,7 @@
 package io.metastore.store.rocksdb;
 
 import io.metastore.api.storage.Cursor;
+import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.ScanDirection;
 import java.util.Arrays;
 import java.util.function.Function;
@@ -53,7 +54,7 @@ final class RocksDbCursor implements Cursor {
   private NativeScan scan;
   private long valueBytesSeen;
   private boolean isLong;
-  private Position position = Position.BEFORE;
+  private Position position;
 
   // Read from RocksDB at the first request, as many scans need only keys.
   private byte @Nullable [] key;
@@ -66,10 +67,15 @@ final class RocksDbCursor implements Cursor {
    * @param scans opens a scan of the cursor's range, which owns the given options
    */
   RocksDbCursor(
-      RocksDbView view, Function<ReadOptions, NativeScan> scans, ScanDirection direction) {
+      RocksDbView view,
+      KeyRange range,
+      Function<ReadOptions, NativeScan> scans,
+      ScanDirection direction) {
     this.view = view;
     this.scans = scans;
     this.forward = direction == ScanDirection.FORWARD;
+    // The bounds of an empty range may be in the wrong order, so its iterator never moves.
+    this.position = range.isEmpty() ? Position.END : Position.BEFORE;
     ReadOptions options = new ReadOptions();
     if (forward && view.latency().isSlow()) {
       // A slow disk takes about as long for several blocks as for one.

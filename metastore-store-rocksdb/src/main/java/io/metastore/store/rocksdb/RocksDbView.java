@@ -101,11 +101,8 @@ final class RocksDbView implements StorageView {
   public Cursor scan(Keyspace keyspace, KeyRange range, ScanDirection direction) {
     enter();
     try {
-      if (range.isEmpty()) {
-        return new EmptyCursor();
-      }
       RocksDbCursor cursor =
-          new RocksDbCursor(this, options -> iterator(keyspace, range, options), direction);
+          new RocksDbCursor(this, range, options -> iterator(keyspace, range, options), direction);
       cursors.add(cursor);
       return cursor;
     } finally {

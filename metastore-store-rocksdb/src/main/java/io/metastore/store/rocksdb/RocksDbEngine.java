@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.ReentrantLock;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.RocksDBException;
@@ -26,9 +25,9 @@ final class RocksDbEngine implements StorageEngine {
   private final FullMerges merges;
 
   // Entered by a call for its duration, and by a view from its opening until it is freed.
-  private final CountDownLatch empty = new CountDownLatch(1);
-  private final Gate gate = new Gate(empty::countDown);
-  private final CountDownLatch closed = new CountDownLatch(1);
+  private final CompletableFuture<Void> empty = new CompletableFuture<>();
+  private final Gate gate = new Gate(() -> empty.complete(null));
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   private final FileWriteRate fileRate;
 
@@ -212,46 +211,22 @@ final class RocksDbEngine implements StorageEngine {
 
   @Override
   public CompletableFuture<Void> reclaimSpace() {
-    enter();
-    try {
-      return merges.request();
-    } finally {
-      gate.leave();
-    }
+    return whileOpen("merge files", merges::request);
   }
 
   @Override
   public List<Runnable> verifications() {
-    enter();
-    try {
-      return new FileChecks(directory, database, gate).steps();
-    } finally {
-      gate.leave();
-    }
+    return whileOpen("list files", new FileChecks(directory, database, gate)::steps);
   }
 
   @Override
   public StorageSizes sizes() {
-    enter();
-    try {
-      return RocksDbFigures.sizes(database);
-    } catch (RocksDBException e) {
-      throw RocksDbErrors.using(directory, "read sizes", e);
-    } finally {
-      gate.leave();
-    }
+    return whileOpen("read sizes", () -> RocksDbFigures.sizes(database));
   }
 
   @Override
   public Map<String, Long> statistics() {
-    enter();
-    try {
-      return RocksDbFigures.statistics(database);
-    } catch (RocksDBException e) {
-      throw RocksDbErrors.using(directory, "read statistics", e);
-    } finally {
-      gate.leave();
-    }
+    return whileOpen("read statistics", () -> RocksDbFigures.statistics(database));
   }
 
   @Override
@@ -263,31 +238,33 @@ final class RocksDbEngine implements StorageEngine {
   public void close() {
     boolean first = gate.close();
     if (!first) {
-      awaitUninterruptibly(closed);
+      closed.join();
       return;
     }
     try {
       merges.cancel();
       views.forEach(RocksDbView::close);
-      awaitUninterruptibly(empty);
+      // Not interruptible: the running calls end soon, and RocksDB must not be freed before.
+      empty.join();
       database.close();
     } finally {
-      closed.countDown();
+      closed.complete(null);
     }
   }
 
-  // Not interruptible: the running calls end soon, and RocksDB must not be freed before.
-  private static void awaitUninterruptibly(CountDownLatch latch) {
-    boolean interrupted = false;
-    while (latch.getCount() > 0) {
-      try {
-        latch.await();
-      } catch (InterruptedException e) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
+  private interface NativeCall<T> {
+    T run() throws RocksDBException;
+  }
+
+  /** Runs a call while RocksDB cannot be freed. The action names it in an error. */
+  private <T> T whileOpen(String action, NativeCall<T> call) {
+    enter();
+    try {
+      return call.run();
+    } catch (RocksDBException e) {
+      throw RocksDbErrors.using(directory, action, e);
+    } finally {
+      gate.leave();
     }
   }
 

@@ -1,9 +1,7 @@
 package io.metastore.core.watch;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Guarded by the stream's lock.
  */
 final class StreamWatches {
-  private final Map<Long, Watcher> table = HashMap.newHashMap(1);
+  private final WatchTable table = new WatchTable();
   private final WatchMemory memory;
   private @Nullable List<Watcher> parked;
   private long nextId;
@@ -26,7 +24,7 @@ final class StreamWatches {
 
   /** Returns a watcher by its id; null if there is none. */
   @Nullable Watcher find(long id) {
-    return table.get(id);
+    return table.find(id);
   }
 
   /**
@@ -37,14 +35,14 @@ final class StreamWatches {
     if (asked != 0) {
       return asked;
     }
-    while (table.containsKey(nextId)) {
+    while (table.find(nextId) != null) {
       nextId++;
     }
     return nextId++;
   }
 
   void add(Watcher watch) {
-    table.put(watch.id(), watch);
+    table.add(watch);
     memory.add(watch);
   }
 
@@ -55,7 +53,9 @@ final class StreamWatches {
 
   /** Returns the watchers that the client has not cancelled. */
   List<Watcher> running() {
-    return new ArrayList<>(table.values());
+    List<Watcher> all = new ArrayList<>(table.size());
+    table.forEach(all::add);
+    return all;
   }
 
   /** Parks a watcher until the stream is ready. */
@@ -93,12 +93,14 @@ final class StreamWatches {
    * hub.
    */
   boolean areAllAt(long position) {
-    List<Watcher> active = active();
-    return !active.isEmpty() && active.stream().allMatch(watch -> watch.isAt(position));
-  }
-
-  private List<Watcher> active() {
-    return table.values().stream().filter(watch -> watch.state != Watcher.State.CANCELED).toList();
+    int[] seen = new int[2];
+    table.forEach(
+        watch -> {
+          if (watch.state != Watcher.State.CANCELED) {
+            seen[watch.isAt(position) ? 0 : 1]++;
+          }
+        });
+    return seen[0] > 0 && seen[1] == 0;
   }
 
   /**
@@ -117,24 +119,32 @@ final class StreamWatches {
    * @return true if a watcher wants notices
    */
   boolean forEachQuiet(long position, LongConsumer ids) {
-    progressScheduled = false;
-    for (Watcher watch : active()) {
-      if (watch.notifiesProgress()) {
-        progressScheduled = true;
-        if (!watch.clearBusy() && watch.isAt(position)) {
-          ids.accept(watch.id());
-        }
-      }
-    }
+    boolean[] wanted = new boolean[1];
+    table.forEach(
+        watch -> {
+          if (watch.notifiesProgress() && watch.state != Watcher.State.CANCELED) {
+            wanted[0] = true;
+            if (!watch.clearBusy() && watch.isAt(position)) {
+              ids.accept(watch.id());
+            }
+          }
+        });
+    progressScheduled = wanted[0];
     return progressScheduled;
   }
 
   /** Ends all watchers. Returns those that had not ended before. */
   List<Watcher> cancelAll() {
     parked = null;
-    table.values().forEach(memory::remove);
-    List<Watcher> gone = active();
-    gone.forEach(watch -> watch.state = Watcher.State.CANCELED);
+    List<Watcher> gone = new ArrayList<>(table.size());
+    table.forEach(
+        watch -> {
+          memory.remove(watch);
+          if (watch.state != Watcher.State.CANCELED) {
+            watch.state = Watcher.State.CANCELED;
+            gone.add(watch);
+          }
+        });
     return gone;
   }
 

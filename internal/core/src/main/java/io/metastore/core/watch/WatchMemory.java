@@ -14,7 +14,7 @@ import io.metastore.core.message.WatchCreateRequest;
  */
 record WatchMemory(MemoryPool watches, MemoryPool changes, MemoryPool events) {
   /** Memory of a watcher in tables and indexes, without its keys. */
-  private static final int WATCH_BYTES = 220;
+  private static final int WATCH_BYTES = 200;
 
   /** Room for a revision of the size that gRPC clients accept by default. */
   private static final long EVENT_BYTES_MIN = 8L << 20;

@@ -53,6 +53,7 @@ final class BlockReader implements AutoCloseable {
    * @throws BackupException if the block is damaged or missing
    */
   BlockKind next() throws IOException {
+    records = CodedInputStream.newInstance(new byte[0]); // frees the last block before the next one
     offset = next;
     Block fields = Block.decode(read(Block.FIELDS_BYTES));
     if (fields.size() < 0 || fields.packedSize() < 0) {

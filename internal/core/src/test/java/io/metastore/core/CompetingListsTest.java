@@ -128,9 +128,12 @@ final class CompetingListsTest {
         Random random = new Random(seed);
         clients.add(tasks.submit(() -> random.ints(10, 0, 4).forEach(step -> leave(client, step))));
       }
-      for (Future<?> client : clients) {
-        shared.tick();
-        client.get(1, TimeUnit.MINUTES);
+      for (int client = 0; client < clients.size(); client++) {
+        // A fifth tick would rightly drop a reader whose thread has paused.
+        if (client % 10 == 0) {
+          shared.tick();
+        }
+        clients.get(client).get(1, TimeUnit.MINUTES);
       }
       Await.until(
           "all memory is free",

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.metastore.app.config.AuditOptions;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.logging.ProcessOutput;
+import io.metastore.app.metrics.Instruments;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.options.FileErrors;
@@ -46,11 +47,10 @@ public final class AuditWriter implements AuditLog {
     file = standard == null ? new AuditFile(options) : standard::write;
     prefixes = options.prefixes().stream().map(ByteString::copyFromUtf8).toList();
     lost =
-        Counter.builder()
-            .name("metastore_audit_lines_lost_total")
-            .help("Lines that the audit log lacks because its disk was too slow, full or broken.")
-            .withoutExemplars()
-            .register(registry);
+        new Instruments(registry)
+            .counter(
+                "metastore_audit_lines_lost_total",
+                "Lines that the audit log lacks because its disk was too slow, full or broken.");
   }
 
   /**

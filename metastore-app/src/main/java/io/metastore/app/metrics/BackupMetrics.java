@@ -1,9 +1,6 @@
 package io.metastore.app.metrics;
 
-import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.Gauge;
-import io.prometheus.metrics.core.metrics.GaugeWithCallback;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -11,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class BackupMetrics {
   private static final double MILLIS_PER_SECOND = 1000;
 
-  private final PrometheusRegistry registry;
+  private final Instruments metrics;
   private final Gauge sentBytes;
   private final Gauge sentTime;
   private final AtomicBoolean registered = new AtomicBoolean();
@@ -21,16 +18,14 @@ final class BackupMetrics {
   private volatile long timeMillis;
   private volatile boolean failing;
 
-  BackupMetrics(PrometheusRegistry registry) {
-    this.registry = registry;
+  BackupMetrics(Instruments metrics) {
+    this.metrics = metrics;
     sentBytes =
-        ArchiveMetrics.gauge(
-            registry,
+        metrics.gauge(
             "metastore_snapshot_sent_bytes",
             "Size of the last snapshot that a client has received from this member.");
     sentTime =
-        ArchiveMetrics.gauge(
-            registry,
+        metrics.gauge(
             "metastore_snapshot_sent_timestamp_seconds",
             "Unix time at which a client had received it. 0 if there is none.");
   }
@@ -58,26 +53,22 @@ final class BackupMetrics {
   }
 
   private void register() {
-    GaugeWithCallback.builder()
-        .name("metastore_backup_age_seconds")
-        .help("Age of the newest snapshot that this member has saved by itself; +Inf if none.")
-        .callback(out -> out.call(age()))
-        .register(registry);
-    GaugeWithCallback.builder()
-        .name("metastore_backup_size_bytes")
-        .help("Size of the newest snapshot that this member has saved by itself.")
-        .callback(out -> out.call((double) bytes))
-        .register(registry);
-    GaugeWithCallback.builder()
-        .name("metastore_backup_failing")
-        .help("1 if the last attempt of this member to save a snapshot has failed.")
-        .callback(out -> out.call(failing ? 1 : 0))
-        .register(registry);
-    CounterWithCallback.builder()
-        .name("metastore_backup_failures_total")
-        .help("Number of snapshots that this member could not save.")
-        .callback(out -> out.call((double) failures.get()))
-        .register(registry);
+    metrics.polledGauge(
+        "metastore_backup_age_seconds",
+        "Age of the newest snapshot that this member has saved by itself; +Inf if none.",
+        this::age);
+    metrics.polledGauge(
+        "metastore_backup_size_bytes",
+        "Size of the newest snapshot that this member has saved by itself.",
+        () -> (double) bytes);
+    metrics.polledGauge(
+        "metastore_backup_failing",
+        "1 if the last attempt of this member to save a snapshot has failed.",
+        () -> failing ? 1 : 0);
+    metrics.polledCounter(
+        "metastore_backup_failures_total",
+        "Number of snapshots that this member could not save.",
+        () -> (double) failures.get());
   }
 
   private double age() {

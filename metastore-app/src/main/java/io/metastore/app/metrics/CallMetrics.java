@@ -23,6 +23,7 @@ public final class CallMetrics {
   private static final String NO_VERSION = "unknown";
   private static final String OTHER_VERSION = "other";
 
+  private final Instruments metrics;
   private final List<Method> methods = new CopyOnWriteArrayList<>();
   private final Map<String, LongAdder> unaryRequests = new ConcurrentHashMap<>();
   private final Map<String, LongAdder> streamRequests = new ConcurrentHashMap<>();
@@ -31,57 +32,48 @@ public final class CallMetrics {
 
   /** Registers the counters. */
   public CallMetrics(PrometheusRegistry registry) {
-    CounterWithCallback.builder()
-        .name("grpc_server_started_total")
-        .help("Total number of RPCs started on the server.")
-        .labelNames("grpc_type", "grpc_service", "grpc_method")
-        .callback(
-            out ->
-                methods.forEach(m -> out.call(m.started.doubleValue(), m.type, m.service, m.name)))
-        .register(registry);
-    CounterWithCallback.builder()
-        .name("grpc_server_handled_total")
-        .help("Total number of RPCs completed on the server, regardless of success or failure.")
-        .labelNames("grpc_type", "grpc_service", "grpc_method", "grpc_code")
-        .callback(out -> methods.forEach(m -> m.handled(out)))
-        .register(registry);
-    messages(registry, "received", method -> method.received);
-    messages(registry, "sent", method -> method.sent);
-    CounterWithCallback.builder()
-        .name("etcd_server_client_requests_total")
-        .help("The total number of client requests per client version.")
-        .labelNames("type", "client_api_version")
-        .callback(
-            out -> {
-              unaryRequests.forEach(
-                  (version, count) -> out.call(count.doubleValue(), "unary", version));
-              streamRequests.forEach(
-                  (version, count) -> out.call(count.doubleValue(), "stream", version));
-            })
-        .register(registry);
-    CounterWithCallback.builder()
-        .name("etcd_network_client_grpc_received_bytes_total")
-        .help("The total number of bytes received from grpc clients.")
-        .callback(out -> out.call(receivedBytes.doubleValue()))
-        .register(registry);
-    CounterWithCallback.builder()
-        .name("etcd_network_client_grpc_sent_bytes_total")
-        .help("The total number of bytes sent to grpc clients.")
-        .callback(out -> out.call(sentBytes.doubleValue()))
-        .register(registry);
+    metrics = new Instruments(registry);
+    byMethod("started", "RPCs started", method -> method.started);
+    metrics.polledCounters(
+        "grpc_server_handled_total",
+        "Total number of RPCs completed on the server, regardless of success or failure.",
+        out -> methods.forEach(m -> m.handled(out)),
+        "grpc_type",
+        "grpc_service",
+        "grpc_method",
+        "grpc_code");
+    byMethod("msg_received", "stream messages received", method -> method.received);
+    byMethod("msg_sent", "stream messages sent", method -> method.sent);
+    metrics.polledCounters(
+        "etcd_server_client_requests_total",
+        "The total number of client requests per client version.",
+        out -> {
+          unaryRequests.forEach(
+              (version, count) -> out.call(count.doubleValue(), "unary", version));
+          streamRequests.forEach(
+              (version, count) -> out.call(count.doubleValue(), "stream", version));
+        },
+        "type",
+        "client_api_version");
+    metrics.polledCounter(
+        "etcd_network_client_grpc_received_bytes_total",
+        "The total number of bytes received from grpc clients.",
+        receivedBytes::doubleValue);
+    metrics.polledCounter(
+        "etcd_network_client_grpc_sent_bytes_total",
+        "The total number of bytes sent to grpc clients.",
+        sentBytes::doubleValue);
   }
 
-  private void messages(
-      PrometheusRegistry registry, String way, Function<Method, LongAdder> messages) {
-    CounterWithCallback.builder()
-        .name("grpc_server_msg_" + way + "_total")
-        .help("Total number of stream messages " + way + " on the server.")
-        .labelNames("grpc_type", "grpc_service", "grpc_method")
-        .callback(
-            out ->
-                methods.forEach(
-                    m -> out.call(messages.apply(m).doubleValue(), m.type, m.service, m.name)))
-        .register(registry);
+  private void byMethod(String name, String what, Function<Method, LongAdder> count) {
+    metrics.polledCounters(
+        "grpc_server_" + name + "_total",
+        "Total number of " + what + " on the server.",
+        out ->
+            methods.forEach(m -> out.call(count.apply(m).doubleValue(), m.type, m.service, m.name)),
+        "grpc_type",
+        "grpc_service",
+        "grpc_method");
   }
 
   /** Creates the counters of a method. To be called once for each method. */

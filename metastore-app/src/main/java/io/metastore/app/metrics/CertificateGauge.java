@@ -15,12 +15,13 @@ public final class CertificateGauge {
 
   /** Registers the metric, which has no value before the first certificate. */
   public CertificateGauge(PrometheusRegistry registry) {
-    GaugeWithCallback.builder()
-        .name("metastore_tls_certificate_expiry_seconds")
-        .help("Seconds until a certificate of this server expires.")
-        .labelNames("for", "file")
-        .callback(this::report)
-        .register(registry);
+    new Instruments(registry)
+        .polledGauges(
+            "metastore_tls_certificate_expiry_seconds",
+            "Seconds until a certificate of this server expires.",
+            this::report,
+            "for",
+            "file");
   }
 
   /**

@@ -3,13 +3,11 @@ package io.metastore.app.metrics;
 import io.metastore.core.quota.Quota;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
-import io.prometheus.metrics.core.metrics.GaugeWithCallback;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.function.LongSupplier;
 
 /** Metrics of a member's disks and of its quota. Thread-safe. */
 final class DiskMetrics {
-  private final PrometheusRegistry registry;
+  private final Instruments metrics;
   private final Counter stalls;
   private final Gauge free;
   private final Gauge reserve;
@@ -17,25 +15,19 @@ final class DiskMetrics {
   /** Free space above the reserve of the store's disk; infinite while it is unknown. */
   private volatile double roomBytes = Double.POSITIVE_INFINITY;
 
-  DiskMetrics(PrometheusRegistry registry) {
-    this.registry = registry;
+  DiskMetrics(Instruments metrics) {
+    this.metrics = metrics;
     stalls =
-        Counter.builder()
-            .name("metastore_disk_stalled_seconds_total")
-            .help("Time in which a write to a disk did not finish.")
-            .labelNames("disk")
-            .withoutExemplars()
-            .register(registry);
+        metrics.counter(
+            "metastore_disk_stalled_seconds_total",
+            "Time in which a write to a disk did not finish.",
+            "disk");
     stalls.initLabelValues("log");
     stalls.initLabelValues("store");
-    free = gauge("metastore_disk_free_bytes", "Free space on a disk.").register(registry);
+    free = metrics.gauge("metastore_disk_free_bytes", "Free space on a disk.", "disk");
     reserve =
-        gauge("metastore_disk_reserve_bytes", "Free space below which puts are refused.")
-            .register(registry);
-  }
-
-  private static Gauge.Builder gauge(String name, String help) {
-    return Gauge.builder().name(name).help(help).labelNames("disk").withoutExemplars();
+        metrics.gauge(
+            "metastore_disk_reserve_bytes", "Free space below which puts are refused.", "disk");
   }
 
   void stalled(String disk, double seconds) {
@@ -57,10 +49,9 @@ final class DiskMetrics {
    */
   void quota(long bytes, LongSupplier storeBytes) {
     double quota = (double) (bytes == 0 ? Quota.DEFAULT_BYTES : bytes);
-    GaugeWithCallback.builder()
-        .name("etcd_server_quota_backend_bytes")
-        .help("Current backend storage quota size in bytes.")
-        .callback(out -> out.call(bytes < 0 ? storeBytes.getAsLong() + roomBytes : quota))
-        .register(registry);
+    metrics.polledGauge(
+        "etcd_server_quota_backend_bytes",
+        "Current backend storage quota size in bytes.",
+        () -> bytes < 0 ? storeBytes.getAsLong() + roomBytes : quota);
   }
 }

@@ -10,17 +10,12 @@ public final class LoginMetrics {
 
   /** Registers the counters. */
   public LoginMetrics(PrometheusRegistry registry) {
+    Instruments metrics = new Instruments(registry);
     failed =
-        counter(registry, "metastore_logins_failed_total", "Logins with a wrong name or password.");
+        metrics.counter("metastore_logins_failed_total", "Logins with a wrong name or password.");
     refused =
-        counter(
-            registry,
-            "metastore_logins_refused_total",
-            "Logins refused because of too many failed ones.");
-  }
-
-  private static Counter counter(PrometheusRegistry registry, String name, String help) {
-    return Counter.builder().name(name).help(help).withoutExemplars().register(registry);
+        metrics.counter(
+            "metastore_logins_refused_total", "Logins refused because of too many failed ones.");
   }
 
   /** Counts a login with a wrong name or password. */

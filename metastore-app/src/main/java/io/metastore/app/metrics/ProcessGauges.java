@@ -1,7 +1,6 @@
 package io.metastore.app.metrics;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.instrumentation.jvm.JvmBufferPoolMetrics;
 import io.prometheus.metrics.instrumentation.jvm.JvmClassLoadingMetrics;
 import io.prometheus.metrics.instrumentation.jvm.JvmCompilationMetrics;
@@ -15,7 +14,6 @@ import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.DoubleSupplier;
 
 /**
  * Metrics of the process, with etcd's names. All are gauges, even those that only increase, because
@@ -25,23 +23,23 @@ import java.util.function.DoubleSupplier;
 public final class ProcessGauges {
   private final LongAdder healthy = new LongAdder();
   private final LongAdder unhealthy = new LongAdder();
-  private final PrometheusRegistry registry;
 
   /** Registers the metrics. */
   public ProcessGauges(PrometheusRegistry registry) {
-    this.registry = registry;
-    gauge(
+    Instruments metrics = new Instruments(registry);
+    metrics.polledGauge(
         "etcd_server_health_success",
         "The total number of successful health checks",
         healthy::doubleValue);
-    gauge(
+    metrics.polledGauge(
         "etcd_server_health_failures",
         "The total number of failed health checks",
         unhealthy::doubleValue);
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
-      gauge(
+      metrics.polledGauge(
           "os_fd_used", "The number of used file descriptors.", system::getOpenFileDescriptorCount);
-      gauge("os_fd_limit", "The file descriptor limit.", system::getMaxFileDescriptorCount);
+      metrics.polledGauge(
+          "os_fd_limit", "The file descriptor limit.", system::getMaxFileDescriptorCount);
     }
   }
 
@@ -66,13 +64,5 @@ public final class ProcessGauges {
   /** Counts a health check. */
   public void healthChecked(boolean passed) {
     (passed ? healthy : unhealthy).increment();
-  }
-
-  private void gauge(String name, String help, DoubleSupplier value) {
-    GaugeWithCallback.builder()
-        .name(name)
-        .help(help)
-        .callback(out -> out.call(value.getAsDouble()))
-        .register(registry);
   }
 }

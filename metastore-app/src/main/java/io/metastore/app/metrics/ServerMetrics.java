@@ -29,7 +29,7 @@ public final class ServerMetrics implements NodeMetrics {
   /** Time after which etcd requests a read index again. */
   private static final long SLOW_BARRIER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private final PrometheusRegistry registry;
+  private final Instruments metrics;
 
   private final Histogram proposerBatch;
   private final Counter proposalsFailed;
@@ -44,10 +44,7 @@ public final class ServerMetrics implements NodeMetrics {
   private final Histogram barrierSeconds;
   private final Counter barriersFailed;
   private final Counter leaderChanges;
-  private final Counter leasesGranted;
-  private final Counter leasesRevoked;
-  private final Counter leasesRenewed;
-  private final Counter leasesExpired;
+  private final LeaseMetrics leases;
   private final PeerMetrics peers;
   private final LearnerMetrics learners;
 
@@ -57,6 +54,8 @@ public final class ServerMetrics implements NodeMetrics {
   private final BackupMetrics backups;
   private final NodeMetrics audit;
   private final Counter storesDiffering;
+
+  private record LeaseMetrics(Counter granted, Counter revoked, Counter renewed, Counter expired) {}
 
   /** Metrics of the exchange with other members. */
   private record PeerMetrics(
@@ -74,75 +73,84 @@ public final class ServerMetrics implements NodeMetrics {
   /** Registers the metrics. The audit log gets the actions that no client has requested. */
   public ServerMetrics(PrometheusRegistry registry, NodeMetrics audit) {
     this.audit = audit;
-    this.registry = registry;
-    archive = new ArchiveMetrics(registry);
-    backups = new BackupMetrics(registry);
+    metrics = new Instruments(registry);
+    archive = new ArchiveMetrics(metrics);
+    backups = new BackupMetrics(metrics);
     proposerBatch =
-        histogram("metastore_proposer_batch_size", "Proposals in one log entry.", COUNTS);
+        metrics.histogram("metastore_proposer_batch_size", "Proposals in one log entry.", COUNTS);
     proposalsFailed =
-        counter("etcd_server_proposals_failed_total", "The total number of failed proposals seen.");
+        metrics.counter(
+            "etcd_server_proposals_failed_total", "The total number of failed proposals seen.");
     applyBatch =
-        histogram("metastore_apply_batch_size", "Proposals applied in one engine batch.", COUNTS);
+        metrics.histogram(
+            "metastore_apply_batch_size", "Proposals applied in one engine batch.", COUNTS);
     applySeconds =
-        histogram("metastore_apply_batch_duration_seconds", "Time to apply a batch.", SECONDS);
+        metrics.histogram(
+            "metastore_apply_batch_duration_seconds", "Time to apply a batch.", SECONDS);
     engineCommit =
-        histogram(
+        metrics.histogram(
             "etcd_disk_backend_commit_duration_seconds",
             "The latency distributions of commit called by backend.",
             DISK_SECONDS);
     logSync =
-        histogram(
+        metrics.histogram(
             "etcd_disk_wal_fsync_duration_seconds",
             "The latency distributions of fsync called by WAL.",
             DISK_SECONDS);
-    disks = new DiskMetrics(registry);
+    disks = new DiskMetrics(metrics);
     slowApplies =
-        counter(
+        metrics.counter(
             "etcd_server_slow_apply_total",
             "The total number of slow apply requests (likely overloaded from slow disk).");
     slowBarriers =
-        counter(
+        metrics.counter(
             "etcd_server_slow_read_indexes_total",
             "The total number of pending read indexes not in sync with leader's or timed out.");
     barrierReaders =
-        histogram("metastore_read_barrier_readers", "Reads that shared a read barrier.", COUNTS);
+        metrics.histogram(
+            "metastore_read_barrier_readers", "Reads that shared a read barrier.", COUNTS);
     barrierSeconds =
-        histogram(
+        metrics.histogram(
             "metastore_read_barrier_duration_seconds", "Time to pass a read barrier.", SECONDS);
     barriersFailed =
-        counter(
+        metrics.counter(
             "etcd_server_read_indexes_failed_total",
             "The total number of failed read indexes seen.");
     leaderChanges =
-        counter("etcd_server_leader_changes_seen_total", "The number of leader changes seen.");
-    leasesGranted =
-        counter("etcd_debugging_lease_granted_total", "The total number of granted leases.");
-    leasesRevoked =
-        counter("etcd_debugging_lease_revoked_total", "The total number of revoked leases.");
-    leasesRenewed =
-        counter(
-            "etcd_debugging_lease_renewed_total",
-            "The number of renewed leases seen by the leader.");
-    leasesExpired =
-        counter("etcd_debugging_server_lease_expired_total", "The total number of expired leases.");
+        metrics.counter(
+            "etcd_server_leader_changes_seen_total", "The number of leader changes seen.");
+    leases = newLeaseMetrics();
     learners = newLearnerMetrics();
     peers = newPeerMetrics();
     snapshotsInstalling =
-        gauge(
+        metrics.gauge(
             "etcd_server_snapshot_apply_in_progress_total",
             "1 if the server is applying the incoming snapshot. 0 if none.");
     storesDiffering =
-        counter(
+        metrics.counter(
             "metastore_store_differences_total",
             "Comparisons in which members' stores differ, and reports of damaged files.");
   }
 
+  private LeaseMetrics newLeaseMetrics() {
+    return new LeaseMetrics(
+        metrics.counter(
+            "etcd_debugging_lease_granted_total", "The total number of granted leases."),
+        metrics.counter(
+            "etcd_debugging_lease_revoked_total", "The total number of revoked leases."),
+        metrics.counter(
+            "etcd_debugging_lease_renewed_total",
+            "The number of renewed leases seen by the leader."),
+        metrics.counter(
+            "etcd_debugging_server_lease_expired_total", "The total number of expired leases."));
+  }
+
   private LearnerMetrics newLearnerMetrics() {
     return new LearnerMetrics(
-        gauge(
+        metrics.gauge(
             "etcd_server_learner_promote_successes",
             "The total number of successful learner promotions while this member is leader."),
-        gauge(
+        metrics.gauge(
             "etcd_server_learner_promote_failures",
             "The total number of failed learner promotions while this member is leader.",
             "Reason"));
@@ -150,62 +158,33 @@ public final class ServerMetrics implements NodeMetrics {
 
   private PeerMetrics newPeerMetrics() {
     return new PeerMetrics(
-        histogram(
+        metrics.histogram(
             "etcd_network_peer_round_trip_time_seconds",
             "Round-Trip-Time histogram between peers.",
             PEER_SECONDS,
             "To"),
-        counter(
+        metrics.counter(
             "etcd_network_peer_sent_bytes_total", "The total number of bytes sent to peers.", "To"),
-        counter(
+        metrics.counter(
             "etcd_network_peer_received_bytes_total",
             "The total number of bytes received from peers.",
             "From"),
-        counter(
+        metrics.counter(
             "etcd_network_peer_sent_failures_total",
             "The total number of send failures from peers.",
             "To"),
-        counter(
+        metrics.counter(
             "etcd_network_peer_received_failures_total",
             "The total number of receive failures from peers.",
             "From"),
-        counter(
+        metrics.counter(
             "etcd_network_disconnected_peers_total",
             "The total number of disconnected peers.",
             "Local",
             "Remote"),
-        counter(
+        metrics.counter(
             "etcd_server_heartbeat_send_failures_total",
             "The total number of leader heartbeat send failures."));
-  }
-
-  private Counter counter(String name, String help, String... labels) {
-    return Counter.builder()
-        .name(name)
-        .help(help)
-        .labelNames(labels)
-        .withoutExemplars()
-        .register(registry);
-  }
-
-  private Gauge gauge(String name, String help, String... labels) {
-    return Gauge.builder()
-        .name(name)
-        .help(help)
-        .labelNames(labels)
-        .withoutExemplars()
-        .register(registry);
-  }
-
-  private Histogram histogram(String name, String help, double[] bounds, String... labels) {
-    return Histogram.builder()
-        .name(name)
-        .help(help)
-        .labelNames(labels)
-        .classicOnly()
-        .classicUpperBounds(bounds)
-        .withoutExemplars()
-        .register(registry);
   }
 
   private static double[] doubling(double first, int count) {
@@ -286,22 +265,22 @@ public final class ServerMetrics implements NodeMetrics {
 
   @Override
   public void leaseGranted() {
-    leasesGranted.inc();
+    leases.granted().inc();
   }
 
   @Override
   public void leaseRevoked() {
-    leasesRevoked.inc();
+    leases.revoked().inc();
   }
 
   @Override
   public void leaseRenewed() {
-    leasesRenewed.inc();
+    leases.renewed().inc();
   }
 
   @Override
   public void leaseExpired() {
-    leasesExpired.inc();
+    leases.expired().inc();
   }
 
   @Override

@@ -8,7 +8,6 @@ import io.metastore.app.account.SlowRequestLog;
 import io.metastore.app.account.TrafficReports;
 import io.metastore.app.config.SlowRequestLimits;
 import io.metastore.app.http.InfoEndpoints;
-import io.metastore.app.metrics.BacklogGauges;
 import io.metastore.app.metrics.CertificateGauge;
 import io.metastore.app.metrics.NodeGauges;
 import io.metastore.app.metrics.ReportFigures;
@@ -73,7 +72,6 @@ final class MemberMonitor implements NodeMonitor {
     receiver.quota(quotaBytes, () -> node.storageSizes().totalBytes());
     certificates.add("peers", node::peerCertificates);
     NodeGauges.register(registry, node);
-    BacklogGauges.register(registry, node::backlogs);
     return registry;
   }
 

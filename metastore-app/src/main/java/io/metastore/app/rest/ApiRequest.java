@@ -188,9 +188,14 @@ final class ApiRequest implements HttpListener {
             });
   }
 
+  /** Calls a method, and answers with what a function makes of its response. */
+  <Q, R> void answer(MethodDescriptor<Q, R> method, Q request, Function<R, HttpReply> toReply) {
+    reply(call(method, request).thenApply(toReply));
+  }
+
   /** Calls a method whose response says nothing, and answers with a status. */
   <Q, R> void change(int status, MethodDescriptor<Q, R> method, Q request) {
-    reply(call(method, request).thenApply(response -> HttpReply.empty(status)));
+    answer(method, request, response -> HttpReply.empty(status));
   }
 
   /** Marks the writes of this request in the audit log as those of a restore to a revision. */

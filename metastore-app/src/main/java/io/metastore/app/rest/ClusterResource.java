@@ -6,6 +6,7 @@ import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.MemberReport;
 import io.metastore.core.message.OverviewRequest;
 import io.metastore.core.message.StatusResponse;
+import io.metastore.protocol.text.JsonText;
 import io.metastore.tools.health.ClusterFindings;
 import java.io.IOException;
 
@@ -16,10 +17,10 @@ final class ClusterResource {
   /** Answers GET. */
   static void read(ApiRequest request) {
     request.parameters().only();
-    request.reply(
-        request
-            .call(OverviewGrpc.getClusterMethod(), OverviewRequest.getDefaultInstance())
-            .thenApply(cluster -> ResponseJson.object(json -> write(json, cluster))));
+    request.answer(
+        OverviewGrpc.getClusterMethod(),
+        OverviewRequest.getDefaultInstance(),
+        cluster -> ResponseJson.object(json -> write(json, cluster)));
   }
 
   private static void write(JsonGenerator json, ClusterReport cluster) throws IOException {
@@ -56,7 +57,7 @@ final class ClusterResource {
       JsonGenerator json, ClusterReport.Entry entry, ClusterFindings findings) throws IOException {
     json.writeStringField("id", ResponseJson.id(entry.getMember().getID()));
     json.writeStringField("name", entry.getMember().getName());
-    ResponseJson.texts(json, "client_urls", entry.getMember().getClientURLsList());
+    JsonText.writeStrings(json, "client_urls", entry.getMember().getClientURLsList());
     json.writeStringField("role", findings.role(entry));
     json.writeStringField("health", findings.health(entry));
     if (!entry.hasReport()) {

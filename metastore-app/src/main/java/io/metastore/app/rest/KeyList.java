@@ -57,11 +57,10 @@ final class KeyList implements ServiceCall.Receiver<RangeStreamResponse> {
             .build();
     KeyListText text = new KeyListText(keysOnly, !keysOnly || request.wantsJson());
     if (range.getCountOnly()) {
-      request.reply(
-          request
-              .call(KVGrpc.getRangeMethod(), range)
-              .thenApply(
-                  response -> KeyResource.number(response.getCount(), revision(range, response))));
+      request.answer(
+          KVGrpc.getRangeMethod(),
+          range,
+          response -> KeyResource.number(response.getCount(), revision(range, response)));
     } else if (range.getLimit() > 0) {
       KeyPage.start(request, range, text);
     } else {

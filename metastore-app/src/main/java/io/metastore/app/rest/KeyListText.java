@@ -79,9 +79,7 @@ final class KeyListText {
   private void element(JsonGenerator array, KeyValue kv) throws IOException {
     array.writeRaw(separator);
     separator = ",\n";
-    array.writeStartObject();
-    ResponseJson.key(array, kv, !keysOnly);
-    array.writeEndObject();
+    ResponseJson.writeObject(array, out -> ResponseJson.key(out, kv, !keysOnly));
   }
 
   private void end(JsonGenerator array) throws IOException {

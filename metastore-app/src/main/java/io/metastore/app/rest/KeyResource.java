@@ -43,18 +43,15 @@ final class KeyResource {
 
   private static void readOne(ApiRequest request, long revision) {
     Preconditions conditions = Preconditions.of(request.http());
-    request.reply(
-        request
-            .call(
-                KVGrpc.getRangeMethod(),
-                RangeRequest.newBuilder().setKey(request.name()).setRevision(revision).build())
-            .thenApply(
-                response -> {
-                  if (response.getKvsCount() == 0) {
-                    throw ProblemException.notFound("etcdserver: key not found");
-                  }
-                  return present(request, response, revision, conditions);
-                }));
+    request.answer(
+        KVGrpc.getRangeMethod(),
+        RangeRequest.newBuilder().setKey(request.name()).setRevision(revision).build(),
+        response -> {
+          if (response.getKvsCount() == 0) {
+            throw ProblemException.notFound("etcdserver: key not found");
+          }
+          return present(request, response, revision, conditions);
+        });
   }
 
   private static HttpReply present(
@@ -83,13 +80,7 @@ final class KeyResource {
     }
     HttpReply reply =
         request.wantsJson()
-            ? ResponseJson.reply(
-                200,
-                json -> {
-                  json.writeStartObject();
-                  ResponseJson.key(json, kv, true);
-                  json.writeEndObject();
-                })
+            ? ResponseJson.object(json -> ResponseJson.key(json, kv, true))
             : new HttpReply(200, BYTES, kv.getValue().toByteArray(), Map.of());
     return reply.with(headers);
   }
@@ -120,10 +111,8 @@ final class KeyResource {
             .build();
     Preconditions conditions = Preconditions.of(request.http());
     if (conditions.isEmpty()) {
-      request.reply(
-          request
-              .call(KVGrpc.getPutMethod(), put)
-              .thenApply(response -> written(204, response.getHeader().getRevision())));
+      request.answer(
+          KVGrpc.getPutMethod(), put, response -> written(204, response.getHeader().getRevision()));
       return;
     }
     int success = conditions.demandAbsence() ? 201 : 204;
@@ -151,11 +140,10 @@ final class KeyResource {
         DeleteRangeRequest.newBuilder().setKey(keys.key()).setRangeEnd(keys.end()).build();
     Preconditions conditions = Preconditions.of(request.http());
     if (conditions.isEmpty()) {
-      request.reply(
-          request
-              .call(KVGrpc.getDeleteRangeMethod(), delete)
-              .thenApply(
-                  response -> number(response.getDeleted(), response.getHeader().getRevision())));
+      request.answer(
+          KVGrpc.getDeleteRangeMethod(),
+          delete,
+          response -> number(response.getDeleted(), response.getHeader().getRevision()));
       return;
     }
     if (prefix) {

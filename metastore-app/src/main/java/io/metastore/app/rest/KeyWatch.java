@@ -14,6 +14,7 @@ import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchProgressRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
+import io.metastore.protocol.text.JsonText;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -241,14 +242,8 @@ final class KeyWatch implements ServiceCall.QueueingReceiver<WatchResponse> {
     }
   }
 
-  private static String event(String id, ResponseJson.Content members) {
-    byte[] data =
-        ResponseJson.encode(
-            json -> {
-              json.writeStartObject();
-              members.write(json);
-              json.writeEndObject();
-            });
+  private static String event(String id, JsonText.Content members) {
+    byte[] data = ResponseJson.encode(json -> ResponseJson.writeObject(json, members));
     return id + "data: " + new String(data, StandardCharsets.UTF_8) + "\n\n";
   }
 

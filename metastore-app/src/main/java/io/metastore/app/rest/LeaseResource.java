@@ -25,108 +25,88 @@ final class LeaseResource {
       LeaseSurvey.list(request, parameters.limit());
       return;
     }
-    request.reply(
-        request
-            .call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance())
-            .thenApply(
-                response -> ResponseJson.list(response.getLeasesList(), LeaseResource::write)));
+    request.answer(
+        LeaseGrpc.getLeaseLeasesMethod(),
+        LeaseLeasesRequest.getDefaultInstance(),
+        response -> ResponseJson.list(response.getLeasesList(), LeaseResource::write));
   }
 
   private static void write(JsonGenerator json, LeaseStatus lease) throws IOException {
-    json.writeStartObject();
     json.writeStringField("id", ResponseJson.id(lease.getID()));
-    json.writeEndObject();
   }
 
   /** Grants a lease. */
   static void grant(ApiRequest request) {
     Parameters parameters = request.parameters().only("ttl", "id");
     parameters.require("ttl", "the seconds until the lease ends if nobody renews it");
-    request.reply(
-        request
-            .call(
-                LeaseGrpc.getLeaseGrantMethod(),
-                LeaseGrantRequest.newBuilder()
-                    .setTTL(parameters.number("ttl"))
-                    .setID(parameters.id("id"))
-                    .build())
-            .thenApply(
-                response ->
-                    lease(201, response.getID(), response.getTTL())
-                        .with(Map.of("location", "/leases/" + ResponseJson.id(response.getID())))));
+    request.answer(
+        LeaseGrpc.getLeaseGrantMethod(),
+        LeaseGrantRequest.newBuilder()
+            .setTTL(parameters.number("ttl"))
+            .setID(parameters.id("id"))
+            .build(),
+        response ->
+            lease(201, response.getID(), response.getTTL())
+                .with(Map.of("location", "/leases/" + ResponseJson.id(response.getID()))));
   }
 
   private static HttpReply lease(int status, long id, long ttl) {
-    return ResponseJson.reply(
+    return ResponseJson.object(
         status,
         json -> {
-          json.writeStartObject();
           json.writeStringField("id", ResponseJson.id(id));
           json.writeNumberField("ttl", ttl);
-          json.writeEndObject();
         });
   }
 
   /** Returns the time left, and with a parameter the keys. */
   static void read(ApiRequest request) {
     boolean keys = request.parameters().only("keys").flag("keys");
-    request.reply(
-        request
-            .call(
-                LeaseGrpc.getLeaseTimeToLiveMethod(),
-                LeaseTimeToLiveRequest.newBuilder().setID(request.id()).setKeys(keys).build())
-            .thenApply(response -> timeLeft(response, keys)));
+    request.answer(
+        LeaseGrpc.getLeaseTimeToLiveMethod(),
+        LeaseTimeToLiveRequest.newBuilder().setID(request.id()).setKeys(keys).build(),
+        response -> timeLeft(response, keys));
   }
 
   private static HttpReply timeLeft(LeaseTimeToLiveResponse response, boolean keys) {
     if (response.getTTL() < 0) {
       throw ProblemException.of(ErrorCode.LEASE_NOT_FOUND);
     }
-    return ResponseJson.reply(
-        200,
+    return ResponseJson.object(
         json -> {
-          json.writeStartObject();
           json.writeStringField("id", ResponseJson.id(response.getID()));
           json.writeNumberField("ttl", response.getTTL());
           json.writeNumberField("granted_ttl", response.getGrantedTTL());
           if (keys) {
-            json.writeArrayFieldStart("keys");
-            for (var key : response.getKeysList()) {
-              json.writeStartObject();
-              ResponseJson.bytes(json, "key", key);
-              json.writeEndObject();
-            }
-            json.writeEndArray();
+            ResponseJson.objects(
+                json,
+                "keys",
+                response.getKeysList(),
+                (out, key) -> ResponseJson.bytes(out, "key", key));
           }
-          json.writeEndObject();
         });
   }
 
   /** Sets the time left to the granted one. */
   static void renew(ApiRequest request) {
     request.parameters().only();
-    request.reply(
-        request
-            .call(
-                LeaseGrpc.getLeaseKeepAliveMethod(),
-                LeaseKeepAliveRequest.newBuilder().setID(request.id()).build())
-            .thenApply(
-                response -> {
-                  if (response.getTTL() <= 0) {
-                    throw ProblemException.of(ErrorCode.LEASE_NOT_FOUND);
-                  }
-                  return lease(200, response.getID(), response.getTTL());
-                }));
+    request.answer(
+        LeaseGrpc.getLeaseKeepAliveMethod(),
+        LeaseKeepAliveRequest.newBuilder().setID(request.id()).build(),
+        response -> {
+          if (response.getTTL() <= 0) {
+            throw ProblemException.of(ErrorCode.LEASE_NOT_FOUND);
+          }
+          return lease(200, response.getID(), response.getTTL());
+        });
   }
 
   /** Ends a lease, and deletes its keys. */
   static void revoke(ApiRequest request) {
     request.parameters().only();
-    request.reply(
-        request
-            .call(
-                LeaseGrpc.getLeaseRevokeMethod(),
-                LeaseRevokeRequest.newBuilder().setID(request.id()).build())
-            .thenApply(response -> HttpReply.empty(204)));
+    request.change(
+        204,
+        LeaseGrpc.getLeaseRevokeMethod(),
+        LeaseRevokeRequest.newBuilder().setID(request.id()).build());
   }
 }

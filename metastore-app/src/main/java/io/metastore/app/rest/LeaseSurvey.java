@@ -8,6 +8,7 @@ import io.metastore.app.grpc.stub.LeaseGrpc;
 import io.metastore.app.http.HttpReply;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.LeaseTimeToLiveResponse;
+import io.metastore.protocol.text.JsonText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,7 +41,7 @@ final class LeaseSurvey {
   static void list(ApiRequest request, int limit) {
     request.work(
         store -> {
-          List<ResponseJson.Content> rows = new ArrayList<>();
+          List<JsonText.Content> rows = new ArrayList<>();
           boolean complete = visit(store, limit, lease -> rows.add(row(store, lease)));
           return mark(ResponseJson.list(rows, (json, row) -> row.write(json)), complete);
         });
@@ -51,7 +52,7 @@ final class LeaseSurvey {
     return complete ? list : list.with(INCOMPLETE);
   }
 
-  private static ResponseJson.Content row(CallerStore store, Found lease) {
+  private static JsonText.Content row(CallerStore store, Found lease) {
     LeaseTimeToLiveResponse times = lease.times();
     int count = lease.keys().size();
     List<Bytes> shown = lease.keys().stream().limit(KEYS_SHOWN_MAX).map(store::keep).toList();
@@ -61,13 +62,11 @@ final class LeaseSurvey {
   private static void write(
       JsonGenerator json, LeaseTimeToLiveResponse times, int count, List<Bytes> shown)
       throws IOException {
-    json.writeStartObject();
     json.writeStringField("id", ResponseJson.id(times.getID()));
     json.writeNumberField("ttl", times.getTTL());
     json.writeNumberField("granted_ttl", times.getGrantedTTL());
     json.writeNumberField("key_count", count);
     ResponseJson.objects(json, "keys", shown, (out, key) -> ResponseJson.bytes(out, "key", key));
-    json.writeEndObject();
   }
 
   /** Passes at most so many leases to a visitor. Returns false if there may be more. */

@@ -52,14 +52,12 @@ final class LockResource {
     if (found.getKvsCount() == 0) {
       throw ProblemException.of(ErrorCode.SESSION_EXPIRED); // the lease has ended in the meantime
     }
-    return ResponseJson.reply(200, json -> write(json, found.getKvs(0)));
+    return ResponseJson.object(json -> write(json, found.getKvs(0)));
   }
 
   private static void write(JsonGenerator json, KeyValue place) throws IOException {
-    json.writeStartObject();
     json.writeStringField("lease", ResponseJson.id(place.getLease()));
     json.writeNumberField("revision", place.getCreateRevision());
-    json.writeEndObject();
   }
 
   /** Lists the holder, and then those who wait, in their order. */
@@ -73,10 +71,10 @@ final class LockResource {
             .setSortTarget(RangeRequest.SortTarget.CREATE)
             .setSortOrder(RangeRequest.SortOrder.ASCEND)
             .build();
-    request.reply(
-        request
-            .call(KVGrpc.getRangeMethod(), range)
-            .thenApply(found -> ResponseJson.list(found.getKvsList(), LockResource::write)));
+    request.answer(
+        KVGrpc.getRangeMethod(),
+        range,
+        found -> ResponseJson.list(found.getKvsList(), LockResource::write));
   }
 
   /** Gives up the lock, or a place among those who wait. */
@@ -86,17 +84,14 @@ final class LockResource {
     // As in Go, a negative id is written with a minus sign.
     String lease = Long.toString(parameters.id("lease"), 16);
     ByteString key = name(request).concat(SLASH).concat(ByteString.copyFromUtf8(lease));
-    request.reply(
-        request
-            .call(
-                KVGrpc.getDeleteRangeMethod(), DeleteRangeRequest.newBuilder().setKey(key).build())
-            .thenApply(
-                response -> {
-                  if (response.getDeleted() == 0) {
-                    throw ProblemException.notFound(
-                        "the lease neither has this lock nor waits for it");
-                  }
-                  return HttpReply.empty(204);
-                }));
+    request.answer(
+        KVGrpc.getDeleteRangeMethod(),
+        DeleteRangeRequest.newBuilder().setKey(key).build(),
+        response -> {
+          if (response.getDeleted() == 0) {
+            throw ProblemException.notFound("the lease neither has this lock nor waits for it");
+          }
+          return HttpReply.empty(204);
+        });
   }
 }

@@ -116,7 +116,6 @@ final class LockSurvey {
   }
 
   private static void write(JsonGenerator json, HeldLock lock) throws IOException {
-    json.writeStartObject();
     ResponseJson.bytes(json, "name", lock.name());
     ResponseJson.objects(
         json,
@@ -139,6 +138,5 @@ final class LockSurvey {
       }
       json.writeEndObject();
     }
-    json.writeEndObject();
   }
 }

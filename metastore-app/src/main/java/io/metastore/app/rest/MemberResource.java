@@ -2,12 +2,12 @@ package io.metastore.app.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.app.grpc.stub.ClusterGrpc;
-import io.metastore.app.http.HttpReply;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.message.MemberPromoteRequest;
 import io.metastore.core.message.MemberRemoveRequest;
+import io.metastore.protocol.text.JsonText;
 import java.io.IOException;
 
 /** Resources {@code /members} and {@code /members/{id}}. */
@@ -17,61 +17,49 @@ final class MemberResource {
   /** Lists the members as the leader knows them. */
   static void list(ApiRequest request) {
     request.parameters().only();
-    request.reply(
-        request
-            .call(
-                ClusterGrpc.getMemberListMethod(),
-                MemberListRequest.newBuilder().setLinearizable(true).build())
-            .thenApply(
-                response -> ResponseJson.list(response.getMembersList(), MemberResource::write)));
+    request.answer(
+        ClusterGrpc.getMemberListMethod(),
+        MemberListRequest.newBuilder().setLinearizable(true).build(),
+        response -> ResponseJson.list(response.getMembersList(), MemberResource::write));
   }
 
   private static void write(JsonGenerator json, Member member) throws IOException {
-    json.writeStartObject();
     json.writeStringField("id", ResponseJson.id(member.getID()));
     json.writeStringField("name", member.getName());
-    ResponseJson.texts(json, "peer_urls", member.getPeerURLsList());
-    ResponseJson.texts(json, "client_urls", member.getClientURLsList());
+    JsonText.writeStrings(json, "peer_urls", member.getPeerURLsList());
+    JsonText.writeStrings(json, "client_urls", member.getClientURLsList());
     json.writeBooleanField("learner", member.getIsLearner());
     json.writeBooleanField("replica", member.getMetastoreReplica());
-    json.writeEndObject();
   }
 
   /** Adds a member, which can then be started. */
   static void add(ApiRequest request) {
     Parameters parameters = request.parameters().only("peer_url", "learner");
     parameters.require("peer_url", "the URL at which the other members reach the new one");
-    request.reply(
-        request
-            .call(
-                ClusterGrpc.getMemberAddMethod(),
-                MemberAddRequest.newBuilder()
-                    .addAllPeerURLs(parameters.texts("peer_url"))
-                    .setIsLearner(parameters.flag("learner"))
-                    .build())
-            .thenApply(
-                response -> ResponseJson.reply(201, json -> write(json, response.getMember()))));
+    request.answer(
+        ClusterGrpc.getMemberAddMethod(),
+        MemberAddRequest.newBuilder()
+            .addAllPeerURLs(parameters.texts("peer_url"))
+            .setIsLearner(parameters.flag("learner"))
+            .build(),
+        response -> ResponseJson.object(201, json -> write(json, response.getMember())));
   }
 
   /** Gives a learner a vote. */
   static void promote(ApiRequest request) {
     request.parameters().only();
-    request.reply(
-        request
-            .call(
-                ClusterGrpc.getMemberPromoteMethod(),
-                MemberPromoteRequest.newBuilder().setID(request.id()).build())
-            .thenApply(response -> HttpReply.empty(204)));
+    request.change(
+        204,
+        ClusterGrpc.getMemberPromoteMethod(),
+        MemberPromoteRequest.newBuilder().setID(request.id()).build());
   }
 
   /** Removes a member for good. */
   static void remove(ApiRequest request) {
     request.parameters().only();
-    request.reply(
-        request
-            .call(
-                ClusterGrpc.getMemberRemoveMethod(),
-                MemberRemoveRequest.newBuilder().setID(request.id()).build())
-            .thenApply(response -> HttpReply.empty(204)));
+    request.change(
+        204,
+        ClusterGrpc.getMemberRemoveMethod(),
+        MemberRemoveRequest.newBuilder().setID(request.id()).build());
   }
 }

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.metastore.api.Bytes;
 import io.metastore.app.http.HttpReply;
 import io.metastore.core.message.KeyValue;
+import io.metastore.protocol.text.JsonText.Content;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -22,13 +23,6 @@ final class ResponseJson {
   private static final JsonFactory FACTORY = new JsonFactory();
 
   private ResponseJson() {}
-
-  /** Content of a JSON document. */
-  @FunctionalInterface
-  interface Content {
-    /** Writes the content. */
-    void write(JsonGenerator json) throws IOException;
-  }
 
   /** Returns a document. */
   static byte[] encode(Content content) {
@@ -49,7 +43,7 @@ final class ResponseJson {
   }
 
   /** Returns a response with a document that ends in a line feed, for terminals. */
-  static HttpReply reply(int status, Content content) {
+  private static HttpReply reply(int status, Content content) {
     byte[] body =
         encode(
             json -> {
@@ -61,32 +55,33 @@ final class ResponseJson {
 
   /** Returns a response with an object, of which the content writes the members. */
   static HttpReply object(Content members) {
-    return reply(
-        200,
-        json -> {
-          json.writeStartObject();
-          members.write(json);
-          json.writeEndObject();
-        });
+    return object(200, members);
+  }
+
+  /** Returns the same with another status. */
+  static HttpReply object(int status, Content members) {
+    return reply(status, json -> writeObject(json, members));
+  }
+
+  /** Writes an object, of which the content writes the members. */
+  static void writeObject(JsonGenerator json, Content members) throws IOException {
+    json.writeStartObject();
+    members.write(json);
+    json.writeEndObject();
   }
 
   /** Writes a member with an array of objects. The writer writes the members of each. */
   static <T> void objects(JsonGenerator json, String name, List<T> items, Item<T> members)
       throws IOException {
-    json.writeArrayFieldStart(name);
-    for (T item : items) {
-      json.writeStartObject();
-      members.write(json, item);
-      json.writeEndObject();
-    }
-    json.writeEndArray();
+    json.writeFieldName(name);
+    writeArray(json, items, members);
   }
 
-  /** Writes a member with an array of texts. */
-  static void texts(JsonGenerator json, String name, List<String> texts) throws IOException {
-    json.writeArrayFieldStart(name);
-    for (String text : texts) {
-      json.writeString(text);
+  private static <T> void writeArray(JsonGenerator json, List<T> items, Item<T> members)
+      throws IOException {
+    json.writeStartArray();
+    for (T item : items) {
+      writeObject(json, out -> members.write(out, item));
     }
     json.writeEndArray();
   }
@@ -98,17 +93,9 @@ final class ResponseJson {
     void write(JsonGenerator json, T item) throws IOException;
   }
 
-  /** Returns a response with an array. */
-  static <T> HttpReply list(List<T> items, Item<T> writer) {
-    return reply(
-        200,
-        json -> {
-          json.writeStartArray();
-          for (T item : items) {
-            writer.write(json, item);
-          }
-          json.writeEndArray();
-        });
+  /** Returns a response with an array of objects. The writer writes the members of each. */
+  static <T> HttpReply list(List<T> items, Item<T> members) {
+    return reply(200, json -> writeArray(json, items, members));
   }
 
   /** Writes the members of a key, whose value is left out if the request was for keys only. */

@@ -29,10 +29,8 @@ final class RoleResource {
             ResponseJson.list(
                 roles(store),
                 (json, role) -> {
-                  json.writeStartObject();
                   json.writeStringField("name", role.getKey());
                   ResponseJson.objects(json, "permissions", role.getValue(), RoleResource::write);
-                  json.writeEndObject();
                 }));
   }
 

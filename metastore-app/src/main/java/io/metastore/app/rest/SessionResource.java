@@ -5,6 +5,7 @@ import io.metastore.app.grpc.stub.OverviewGrpc;
 import io.metastore.core.message.CallerReport;
 import io.metastore.core.message.KeyInterval;
 import io.metastore.core.message.OverviewRequest;
+import io.metastore.protocol.text.JsonText;
 import java.io.IOException;
 
 /** Resource {@code /session}: the client's user and permissions, and the store's revisions. */
@@ -14,17 +15,17 @@ final class SessionResource {
   /** Answers GET. */
   static void read(ApiRequest request) {
     request.parameters().only();
-    request.reply(
-        request
-            .call(OverviewGrpc.getCallerMethod(), OverviewRequest.getDefaultInstance())
-            .thenApply(caller -> ResponseJson.object(json -> write(json, caller))));
+    request.answer(
+        OverviewGrpc.getCallerMethod(),
+        OverviewRequest.getDefaultInstance(),
+        caller -> ResponseJson.object(json -> write(json, caller)));
   }
 
   private static void write(JsonGenerator json, CallerReport caller) throws IOException {
     json.writeBooleanField("authentication", caller.getAuthentication());
     json.writeStringField("user", caller.getUser());
     json.writeBooleanField("admin", caller.getAdmin());
-    ResponseJson.texts(json, "roles", caller.getRolesList());
+    JsonText.writeStrings(json, "roles", caller.getRolesList());
     ResponseJson.objects(json, "readable", caller.getReadableList(), SessionResource::write);
     ResponseJson.objects(json, "writable", caller.getWritableList(), SessionResource::write);
     json.writeNumberField("revision", caller.getRevision());

@@ -5,6 +5,7 @@ import io.metastore.app.grpc.stub.OverviewGrpc;
 import io.metastore.core.message.OverviewRequest;
 import io.metastore.core.message.TrafficReport;
 import io.metastore.core.message.TrafficRow;
+import io.metastore.protocol.text.JsonText;
 import java.io.IOException;
 
 /** Resource {@code /top}: the busiest callers and prefixes of the cluster, and its watches. */
@@ -14,10 +15,10 @@ final class TrafficResource {
   /** Answers GET. */
   static void read(ApiRequest request) {
     request.parameters().only();
-    request.reply(
-        request
-            .call(OverviewGrpc.getTrafficMethod(), OverviewRequest.getDefaultInstance())
-            .thenApply(report -> ResponseJson.object(json -> write(json, report))));
+    request.answer(
+        OverviewGrpc.getTrafficMethod(),
+        OverviewRequest.getDefaultInstance(),
+        report -> ResponseJson.object(json -> write(json, report)));
   }
 
   private static void write(JsonGenerator json, TrafficReport report) throws IOException {
@@ -43,7 +44,7 @@ final class TrafficResource {
       json.writeStringField("address", row.getAddress());
       json.writeStringField("user", row.getUser());
       json.writeStringField("program", row.getProgram());
-      ResponseJson.texts(json, "members", row.getMembersList());
+      JsonText.writeStrings(json, "members", row.getMembersList());
     }
     if (!row.getCall().isEmpty()) {
       json.writeStringField("call", row.getCall());

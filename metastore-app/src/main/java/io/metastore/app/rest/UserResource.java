@@ -11,6 +11,7 @@ import io.metastore.core.message.AuthUserGrantRoleRequest;
 import io.metastore.core.message.AuthUserListRequest;
 import io.metastore.core.message.AuthUserRevokeRoleRequest;
 import io.metastore.core.message.UserAddOptions;
+import io.metastore.protocol.text.JsonText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,10 +30,8 @@ final class UserResource {
             ResponseJson.list(
                 users(store),
                 (json, user) -> {
-                  json.writeStartObject();
                   json.writeStringField("name", user.getKey());
-                  ResponseJson.texts(json, "roles", user.getValue());
-                  json.writeEndObject();
+                  JsonText.writeStrings(json, "roles", user.getValue());
                 }));
   }
 

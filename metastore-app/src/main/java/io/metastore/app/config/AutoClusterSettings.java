@@ -36,12 +36,9 @@ final class AutoClusterSettings {
           "Number of voters below which the cluster never shrinks. With 3, it needs two running voters.");
 
   static final Setting<Boolean> JOIN_ONLY =
-      new Setting<>(
+      Setting.offByDefault(
           "auto-cluster-join-only",
           CLUSTER,
-          Setting.BOOLEAN,
-          "false",
-          Parsers.bool(),
           "Never found an empty cluster: wait for a cluster to join, or for --archive-restore.");
 
   static final List<Setting<?>> ALL =

@@ -79,12 +79,9 @@ final class BackupSettings {
           "Time between two snapshots in the archive. A restore reads the log since the last one.");
 
   static final Setting<Boolean> ARCHIVE_RESTORE =
-      new Setting<>(
+      Setting.offByDefault(
           "archive-restore",
           BACKUPS,
-          Setting.BOOLEAN,
-          "false",
-          Parsers.bool(),
           "With --auto-cluster: if no instance has data, found the cluster from the archive. The"
               + " instances wait while the archive cannot be read.");
 

@@ -66,12 +66,9 @@ final class ConnectionSettings {
           Parsers.duration(Duration.ZERO),
           "Ask each gRPC client to reconnect before its connection is this old; 0 disables that.");
   static final Setting<Boolean> REBALANCE_CLIENT_CONNECTIONS =
-      new Setting<>(
+      Setting.offByDefault(
           "rebalance-client-connections",
           LIMITS,
-          Setting.BOOLEAN,
-          "false",
-          Parsers.bool(),
           "Ask gRPC clients to reconnect while this member has far more connections than others.");
 
   static final List<Setting<?>> ALL =
@@ -96,13 +93,9 @@ final class ConnectionSettings {
             found.get(GRPC_KEEPALIVE_TIMEOUT)),
         ConnectionLimits.HANDSHAKE_MAX,
         found.get(MAX_CONCURRENT_STREAMS),
-        count(found, CLIENT_CONNECTIONS_MAX),
-        count(found, CLIENT_ADDRESS_CONNECTIONS_MAX),
+        found.optional(CLIENT_CONNECTIONS_MAX).orElse(Integer.MAX_VALUE),
+        found.optional(CLIENT_ADDRESS_CONNECTIONS_MAX).orElse(Integer.MAX_VALUE),
         new ConnectionLimits.Spreading(
             found.get(CLIENT_CONNECTION_AGE_MAX), found.get(REBALANCE_CLIENT_CONNECTIONS)));
-  }
-
-  private static int count(Resolution found, Setting<Integer> setting) throws ConfigException {
-    return found.present(setting) ? found.get(setting) : Integer.MAX_VALUE;
   }
 }

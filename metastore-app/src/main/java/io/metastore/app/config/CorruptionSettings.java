@@ -37,21 +37,11 @@ final class CorruptionSettings {
           "Interval at which all members compare all their data, which reads everything; 0s for"
               + " never. What they write is always compared.");
   static final Setting<Boolean> COMPACT_HASH_CHECK_ENABLED =
-      new Setting<>(
-          "compact-hash-check-enabled",
-          STORAGE,
-          Setting.BOOLEAN,
-          "false",
-          Parsers.bool(),
-          "Compare all data after each compaction.");
+      Setting.offByDefault(
+          "compact-hash-check-enabled", STORAGE, "Compare all data after each compaction.");
   static final Setting<Boolean> INITIAL_CORRUPT_CHECK =
-      new Setting<>(
-          "initial-corrupt-check",
-          STORAGE,
-          Setting.BOOLEAN,
-          "false",
-          Parsers.bool(),
-          "Compare all data of this member when it has started.");
+      Setting.offByDefault(
+          "initial-corrupt-check", STORAGE, "Compare all data of this member when it has started.");
 
   static final List<Setting<?>> ALL =
       List.of(ON_CORRUPTION, CORRUPT_CHECK_TIME, COMPACT_HASH_CHECK_ENABLED, INITIAL_CORRUPT_CHECK);

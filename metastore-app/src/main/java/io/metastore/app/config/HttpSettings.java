@@ -2,14 +2,12 @@ package io.metastore.app.config;
 
 import static io.metastore.app.config.value.Setting.Group.HTTP;
 
-import io.metastore.app.config.value.Parsers;
 import io.metastore.app.config.value.Setting;
+import io.metastore.app.config.value.TlsParsers;
 import io.metastore.app.config.value.UrlParser;
 import java.net.URI;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Table of the settings of the client port that concern HTTP only. */
 final class HttpSettings {
@@ -19,24 +17,16 @@ final class HttpSettings {
           HTTP,
           "urls",
           "",
-          UrlParser.CLIENT_LISTEN,
+          UrlParser.OWN,
           "URLs for HTTP only; the other client URLs then serve gRPC only. Default: none");
   static final Setting<Boolean> ENABLE_GRPC_GATEWAY =
-      new Setting<>(
+      Setting.onByDefault(
           "enable-grpc-gateway",
           HTTP,
-          Setting.BOOLEAN,
-          "true",
-          Parsers.bool(),
           "Serve data over HTTP: etcd's JSON gateway, /v3/..., and /kv/..., /leases, ...");
   static final Setting<Boolean> ENABLE_CONSOLE =
-      new Setting<>(
-          "enable-console",
-          HTTP,
-          Setting.BOOLEAN,
-          "true",
-          Parsers.bool(),
-          "Serve the web console at /ui/. It needs --enable-grpc-gateway.");
+      Setting.onByDefault(
+          "enable-console", HTTP, "Serve the web console at /ui/. It needs --enable-grpc-gateway.");
   static final Setting<Set<String>> HOST_WHITELIST =
       new Setting<>(
           "host-whitelist",
@@ -60,11 +50,7 @@ final class HttpSettings {
   private HttpSettings() {}
 
   private static Setting.Parser<Set<String>> names() {
-    return text ->
-        Arrays.stream(text.split(",", -1))
-            .map(String::strip)
-            .filter(name -> !name.isEmpty())
-            .collect(Collectors.toUnmodifiableSet());
+    return text -> Set.copyOf(TlsParsers.names().parse(text));
   }
 
   static HttpOptions options(Resolution found, List<URI> urls) throws ConfigException {

@@ -63,11 +63,7 @@ public final class MemoryLimit {
   public static Optional<Long> given(
       Map<String, List<String>> flags, Map<String, String> environment, Dialect dialect)
       throws ConfigException {
-    return given(Resolution.of(flags, environment, dialect));
-  }
-
-  private static Optional<Long> given(Resolution found) throws ConfigException {
-    return found.present(MEMORY_LIMIT) ? Optional.of(found.get(MEMORY_LIMIT)) : Optional.empty();
+    return Resolution.of(flags, environment, dialect).optional(MEMORY_LIMIT);
   }
 
   /** Returns the warnings about the memory of this process. */
@@ -82,7 +78,8 @@ public final class MemoryLimit {
 
   /** Returns a warning if the JVM was started with a heap that does not fit into the limit. */
   static Optional<String> warning(Resolution found, long heapBytes) throws ConfigException {
-    return given(found)
+    return found
+        .optional(MEMORY_LIMIT)
         .filter(limit -> heapBytes > limit / 2)
         .map(
             limit ->
@@ -97,7 +94,7 @@ public final class MemoryLimit {
   /** Returns a warning if the parts of the process together can take more than the limit. */
   static Optional<String> sumWarning(Resolution found, long heapBytes, int processors)
       throws ConfigException {
-    Optional<Long> limit = given(found);
+    Optional<Long> limit = found.optional(MEMORY_LIMIT);
     if (limit.isEmpty()) {
       return Optional.empty();
     }
@@ -159,7 +156,7 @@ public final class MemoryLimit {
   static Map<String, String> engineSettings(Resolution found, long heapBytes)
       throws ConfigException {
     Map<String, String> settings = new HashMap<>(found.get(Settings.STORAGE_OPTION));
-    Optional<Long> limit = given(found);
+    Optional<Long> limit = found.optional(MEMORY_LIMIT);
     if (limit.isPresent() && found.get(Settings.STORAGE_ENGINE).equals("rocksdb")) {
       // The heap is smaller than the limit allows in a smaller container.
       long bytes = Math.min(heapBytes, limit.get() * 2 / 5);

@@ -21,12 +21,9 @@ final class RaftLogSettings {
           "Directory for the Raft log, for example on a faster disk. Set it at the first start;"
               + " the data directory remembers it. Default: in the data directory");
   static final Setting<Boolean> UNSAFE_NO_FSYNC =
-      new Setting<>(
+      Setting.offByDefault(
           "unsafe-no-fsync",
           STORAGE,
-          Setting.BOOLEAN,
-          "false",
-          Parsers.bool(),
           "Acknowledge writes before they are on the disk. For tests only: a crash of the machine"
               + " loses data.");
 
@@ -55,7 +52,6 @@ final class RaftLogSettings {
   private RaftLogSettings() {}
 
   private static Setting<Boolean> withoutEffect(String name) {
-    return new Setting<>(
-        name, CLUSTER, Setting.BOOLEAN, "false", Parsers.bool(), "Deprecated, without effect.");
+    return Setting.offByDefault(name, CLUSTER, "Deprecated, without effect.");
   }
 }

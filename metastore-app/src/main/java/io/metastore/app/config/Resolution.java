@@ -177,6 +177,11 @@ final class Resolution {
     return parse(setting, value(setting));
   }
 
+  /** Returns the value of a setting without a default; empty if it is not set. */
+  <T> Optional<T> optional(Setting<T> setting) throws ConfigException {
+    return present(setting) ? Optional.of(get(setting)) : Optional.empty();
+  }
+
   private static <T> T parse(Setting<T> setting, Value value) throws ConfigException {
     Optional<String> flaw = SystemText.flaw(value.text());
     if (flaw.isPresent()) {

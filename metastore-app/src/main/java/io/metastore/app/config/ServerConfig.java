@@ -181,9 +181,7 @@ public record ServerConfig(
         AdvertisedUrls.of(found, Settings.ADVERTISE_CLIENT_URLS, listen.clients());
     Path dataDirectory =
         Resolution.absolute(
-            found.present(Settings.DATA_DIR)
-                ? found.get(Settings.DATA_DIR)
-                : defaultDirectory(found, dialect));
+            found.optional(Settings.DATA_DIR).orElseGet(() -> defaultDirectory(found, dialect)));
     ClientSecurity security = ClientSecurity.of(found, dataDirectory);
     Value clientUrls = found.value(Settings.LISTEN_CLIENT_URLS);
     Value httpUrls = found.value(HttpSettings.LISTEN_CLIENT_HTTP_URLS);
@@ -208,7 +206,7 @@ public record ServerConfig(
         new EngineSettings(
             found.get(Settings.STORAGE_ENGINE),
             MemoryLimit.engineSettings(found, MemoryLimit.heapBytes()),
-            pluginsDirectory(found),
+            found.optional(Settings.PLUGINS_DIR).map(Resolution::absolute),
             raftLog(found),
             BackupSettings.plans(found)),
         new MembershipSettings(
@@ -241,9 +239,7 @@ public record ServerConfig(
 
   private static RaftLogOptions raftLog(Resolution found) throws ConfigException {
     return new RaftLogOptions(
-        found.present(RaftLogSettings.WAL_DIR)
-            ? Optional.of(Resolution.absolute(found.get(RaftLogSettings.WAL_DIR)))
-            : Optional.empty(),
+        found.optional(RaftLogSettings.WAL_DIR).map(Resolution::absolute),
         !found.get(RaftLogSettings.UNSAFE_NO_FSYNC),
         /* readLeases= */ false,
         found.get(RaftLogSettings.PEER_TRANSPORT));
@@ -262,9 +258,7 @@ public record ServerConfig(
             found.get(Settings.MAX_REQUEST_BYTES),
             found.get(Settings.MAX_TXN_OPS),
             found.get(Settings.MAX_KEY_BYTES),
-            found.present(Settings.REQUEST_TIMEOUT)
-                ? found.get(Settings.REQUEST_TIMEOUT)
-                : Duration.ZERO));
+            found.optional(Settings.REQUEST_TIMEOUT).orElse(Duration.ZERO)));
   }
 
   private static ServiceSettings service(
@@ -372,12 +366,6 @@ public record ServerConfig(
         found.get(Settings.PRE_VOTE),
         found.get(Settings.STRICT_RECONFIG_CHECK),
         found.get(Settings.MAX_LEARNERS));
-  }
-
-  private static Optional<Path> pluginsDirectory(Resolution found) throws ConfigException {
-    return found.present(Settings.PLUGINS_DIR)
-        ? Optional.of(Resolution.absolute(found.get(Settings.PLUGINS_DIR)))
-        : Optional.empty();
   }
 
   private static Duration electionTimeout(Resolution found) throws ConfigException {

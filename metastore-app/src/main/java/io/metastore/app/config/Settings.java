@@ -50,7 +50,7 @@ public final class Settings {
           MEMBER,
           "urls",
           "http://127.0.0.1:2379",
-          UrlParser.CLIENT_LISTEN,
+          UrlParser.OWN,
           "URLs for clients, with gRPC and HTTP on the same port.");
   static final Setting<List<URI>> ADVERTISE_CLIENT_URLS =
       new Setting<>(
@@ -58,7 +58,7 @@ public final class Settings {
           MEMBER,
           "urls",
           "",
-          UrlParser.CLIENT_ADVERTISE,
+          UrlParser.OWN,
           "URLs that clients find in the member list. Default: the listen URLs");
   static final Setting<List<URI>> LISTEN_PEER_URLS =
       new Setting<>(
@@ -66,7 +66,7 @@ public final class Settings {
           MEMBER,
           "urls",
           "http://127.0.0.1:2380",
-          UrlParser.PEER_LISTEN,
+          UrlParser.OWN,
           "URLs for the other members.");
   static final Setting<List<URI>> LISTEN_METRICS_URLS =
       new Setting<>(
@@ -74,7 +74,7 @@ public final class Settings {
           MEMBER,
           "urls",
           "",
-          UrlParser.CLIENT_LISTEN,
+          UrlParser.OWN,
           "Additional URLs for health and metrics, which the client port has too. Default: none");
   static final Setting<MetricsDetail> METRICS =
       new Setting<>(
@@ -90,7 +90,7 @@ public final class Settings {
           CLUSTER,
           "urls",
           "",
-          UrlParser.PEER_ADVERTISE,
+          UrlParser.OWN,
           "URLs of this member for the other members. Default: the listen URLs");
   static final Setting<Map<String, List<URI>>> INITIAL_CLUSTER =
       new Setting<>(
@@ -120,21 +120,15 @@ public final class Settings {
           text -> text,
           "Text that distinguishes clusters with the same members.");
   static final Setting<Boolean> REPLICA =
-      new Setting<>(
+      Setting.offByDefault(
           "replica",
           CLUSTER,
-          Setting.BOOLEAN,
-          "false",
-          Parsers.bool(),
           "Join as a read replica, which serves clients and never votes. Name one or more voters"
               + " in --initial-cluster.");
   static final Setting<Boolean> FORCE_NEW_CLUSTER =
-      new Setting<>(
+      Setting.offByDefault(
           "force-new-cluster",
           CLUSTER,
-          Setting.BOOLEAN,
-          "false",
-          Parsers.bool(),
           "Continue alone, because the majority of this member's cluster is lost for good.");
   static final Setting<Duration> FINALIZE_UPGRADES_AFTER =
       new Setting<>(
@@ -163,21 +157,15 @@ public final class Settings {
           "Time without a leader before an election, in milliseconds; at least 5 heartbeat"
               + " intervals.");
   static final Setting<Boolean> PRE_VOTE =
-      new Setting<>(
+      Setting.onByDefault(
           "pre-vote",
           CLUSTER,
-          Setting.BOOLEAN,
-          "true",
-          Parsers.bool(),
           "Ask the other members before an election, so that a member that returns does not disturb"
               + " the cluster.");
   static final Setting<Boolean> STRICT_RECONFIG_CHECK =
-      new Setting<>(
+      Setting.onByDefault(
           "strict-reconfig-check",
           CLUSTER,
-          Setting.BOOLEAN,
-          "true",
-          Parsers.bool(),
           "Refuse membership changes that could cost the cluster its majority.");
   static final Setting<Integer> MAX_LEARNERS =
       new Setting<>(
@@ -188,12 +176,9 @@ public final class Settings {
           Parsers.number(0, LEARNERS_MAX),
           "Maximum number of learners, which are members without a vote. Replicas do not count.");
   static final Setting<Boolean> LEASE_CHECKPOINT =
-      new Setting<>(
+      Setting.offByDefault(
           "experimental-enable-lease-checkpoint",
           CLUSTER,
-          Setting.BOOLEAN,
-          "false",
-          Parsers.bool(),
           "Record the remaining time of long leases in the log, so that a new leader does not"
               + " restart them with their full TTL.");
   static final Setting<String> STORAGE_ENGINE =
@@ -263,12 +248,9 @@ public final class Settings {
           "Size of the store, in bytes, at which writes are refused and the NOSPACE alarm is"
               + " raised; 0 means 2 GiB, a negative number no quota.");
   static final Setting<Boolean> QUOTA_AUTO_DISARM =
-      new Setting<>(
+      Setting.offByDefault(
           "quota-auto-disarm",
           LIMITS,
-          Setting.BOOLEAN,
-          "false",
-          Parsers.bool(),
           "Disarm the NOSPACE alarm of a member when its store is below 90 % of the quota.");
   static final Setting<CompactionMode> AUTO_COMPACTION_MODE =
       new Setting<>(

@@ -2,7 +2,6 @@ package io.metastore.app.config;
 
 import static io.metastore.app.config.value.Setting.Group.TLS;
 
-import io.metastore.app.config.value.Parsers;
 import io.metastore.app.config.value.Setting;
 import io.metastore.app.config.value.TlsParsers;
 import java.nio.file.Path;
@@ -48,8 +47,9 @@ final class TlsFlags {
             "Authorities that issue certificates for %s. With it, %s need a certificate."
                 .formatted(others, others));
     required =
-        bool(
+        Setting.offByDefault(
             prefix + "client-cert-auth",
+            TLS,
             prefix.isEmpty()
                 ? "Clients need a certificate; its common name is the user of a client without a"
                     + " token."
@@ -72,8 +72,9 @@ final class TlsFlags {
     clientKey =
         file(prefix + "client-key-file", "Private key for " + clientCertificate.flag() + ".");
     auto =
-        bool(
+        Setting.offByDefault(
             prefix + "auto-tls",
+            TLS,
             "Without %s, make a certificate. Connections are encrypted, but %s cannot verify the server."
                 .formatted(certificate.flag(), others));
   }
@@ -104,9 +105,5 @@ final class TlsFlags {
 
   private static Setting<List<String>> names(String name, String help) {
     return new Setting<>(name, TLS, "names", "", TlsParsers.names(), help);
-  }
-
-  private static Setting<Boolean> bool(String name, String help) {
-    return new Setting<>(name, TLS, Setting.BOOLEAN, "false", Parsers.bool(), help);
   }
 }

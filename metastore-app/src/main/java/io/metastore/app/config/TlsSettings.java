@@ -2,7 +2,6 @@ package io.metastore.app.config;
 
 import static io.metastore.app.config.value.Setting.Group.TLS;
 
-import io.metastore.app.config.value.Parsers;
 import io.metastore.app.config.value.Setting;
 import io.metastore.app.config.value.TlsParsers;
 import java.time.Duration;
@@ -12,12 +11,9 @@ import java.util.stream.Stream;
 /** Table of the settings for TLS. {@link Settings#all} contains them. */
 final class TlsSettings {
   static final Setting<Boolean> PEER_SKIP_CLIENT_SAN_VERIFICATION =
-      new Setting<>(
+      Setting.offByDefault(
           "peer-skip-client-san-verification",
           TLS,
-          Setting.BOOLEAN,
-          "false",
-          Parsers.bool(),
           "Accept a member even if it connects from a host that its certificate does not name.");
   static final Setting<Duration> SELF_SIGNED_CERT_VALIDITY =
       new Setting<>(

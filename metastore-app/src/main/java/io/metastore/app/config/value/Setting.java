@@ -87,6 +87,16 @@ public record Setting<T>(
     this(name, group, label, fallback, false, parser, help);
   }
 
+  /** Returns a switch that is off unless it is set. */
+  public static Setting<Boolean> offByDefault(String name, Group group, String help) {
+    return new Setting<>(name, group, BOOLEAN, "false", Parsers.bool(), help);
+  }
+
+  /** Returns a switch that is on unless it is set. */
+  public static Setting<Boolean> onByDefault(String name, Group group, String help) {
+    return new Setting<>(name, group, BOOLEAN, "true", Parsers.bool(), help);
+  }
+
   /** Returns the flag with its dashes. */
   public String flag() {
     return "--" + name;

@@ -16,27 +16,17 @@ import java.util.stream.Collectors;
 /**
  * Parser of comma-separated URLs.
  *
- * @param schemes schemes that are allowed
  * @param portMin smallest port: 0 if it may be any free port
  */
-public record UrlParser(List<String> schemes, int portMin) implements Parser<List<URI>> {
+public record UrlParser(int portMin) implements Parser<List<URI>> {
   private static final String EXAMPLE = "http://127.0.0.1:2379";
   private static final int PORT_MAX = 65_535;
   private static final List<String> SCHEMES = List.of("http", "https", "unix", "unixs");
 
-  /** Parser of URLs on which clients are served. */
-  public static final UrlParser CLIENT_LISTEN = new UrlParser(SCHEMES, 0);
+  /** Parser of the URLs that this member listens on or advertises. */
+  public static final UrlParser OWN = new UrlParser(0);
 
-  /** Parser of URLs that clients connect to. */
-  public static final UrlParser CLIENT_ADVERTISE = new UrlParser(SCHEMES, 0);
-
-  /** Parser of URLs on which other members are served. */
-  public static final UrlParser PEER_LISTEN = new UrlParser(SCHEMES, 0);
-
-  /** Parser of URLs that other members connect to. */
-  public static final UrlParser PEER_ADVERTISE = new UrlParser(SCHEMES, 0);
-
-  private static final UrlParser MEMBER = new UrlParser(SCHEMES, 1);
+  private static final UrlParser MEMBER = new UrlParser(1);
 
   @Override
   public List<URI> parse(String text) throws Refusal {
@@ -59,9 +49,9 @@ public record UrlParser(List<String> schemes, int portMin) implements Parser<Lis
     if (url.getScheme() == null) {
       throw new Refusal("must be URLs like " + EXAMPLE + ", separated by commas");
     }
-    if (!schemes.contains(url.getScheme())) {
+    if (!SCHEMES.contains(url.getScheme())) {
       String allowed =
-          schemes.stream().map(scheme -> scheme + "://").collect(Collectors.joining(" or "));
+          SCHEMES.stream().map(scheme -> scheme + "://").collect(Collectors.joining(" or "));
       throw new Refusal("must be URLs that begin with " + allowed + ", separated by commas");
     }
     if (Urls.isSocketFile(url)) {

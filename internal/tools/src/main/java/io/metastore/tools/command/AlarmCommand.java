@@ -2,7 +2,6 @@ package io.metastore.tools.command;
 
 import io.metastore.api.Alarm;
 import io.metastore.tools.terminal.OutputRow;
-import io.metastore.tools.terminal.OutputTable;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Predicate;
@@ -21,18 +20,15 @@ final class AlarmCommand extends ClientCommand {
     return connected(store -> print(store.admin().alarms(), store.admin()::disarm));
   }
 
+  private static OutputRow row(Alarm alarm) {
+    return new OutputRow()
+        .with("member", Notation.id(alarm.memberId()))
+        .with("alarm", alarm.kind().name().replace("_", ""));
+  }
+
   /** Prints each alarm after its step, so that a failure leaves a list of what was done. */
   private int print(List<Alarm> alarms, Predicate<Alarm> step) {
-    try (OutputTable table = out().table()) {
-      for (Alarm alarm : alarms) {
-        if (step.test(alarm)) {
-          table.add(
-              new OutputRow()
-                  .with("member", Notation.id(alarm.memberId()))
-                  .with("alarm", alarm.kind().name().replace("_", "")));
-        }
-      }
-    }
+    out().table(alarms.stream().filter(step).map(AlarmCommand::row));
     if (alarms.isEmpty()) {
       out().note("No alarm is raised.");
     }

@@ -16,7 +16,9 @@ import java.net.URI;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -157,6 +159,15 @@ abstract class ClientCommand implements Callable<Integer> {
   /** Returns the verdict on the cluster, within {@link #connected}. */
   final ClusterHealth health(Metastore store) throws IOException {
     return ClusterHealth.of(store, Objects.requireNonNull(overview), endpoints);
+  }
+
+  /** Prints rows from the cluster as a table. */
+  final int listing(Function<Metastore, Stream<OutputRow>> rows) throws IOException {
+    return connected(
+        store -> {
+          out().table(rows.apply(store));
+          return 0;
+        });
   }
 
   /** Makes one change, and prints a sentence or {@code {"ok":true}}. */

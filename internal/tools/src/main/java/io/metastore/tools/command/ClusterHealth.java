@@ -14,7 +14,6 @@ import io.metastore.tools.ExitCodes;
 import io.metastore.tools.health.ClusterFindings;
 import io.metastore.tools.terminal.CommandOutput;
 import io.metastore.tools.terminal.OutputRow;
-import io.metastore.tools.terminal.OutputTable;
 import io.metastore.tools.terminal.TextStyle;
 import java.io.IOException;
 import java.net.URI;
@@ -194,9 +193,7 @@ final class ClusterHealth {
     if (!members.isEmpty()) {
       out.line("");
     }
-    try (OutputTable table = out.table()) {
-      memberRows(false).forEach(table::add);
-    }
+    out.table(memberRows(false).stream());
   }
 
   private static boolean isReplica(Entry entry) {

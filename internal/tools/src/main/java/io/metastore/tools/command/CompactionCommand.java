@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "compact",
     description = "Discard the history before a revision, after a confirmation.")
-final class CompactionCommand extends ClientCommand {
+final class CompactionCommand extends ConnectedCommand {
   @Parameters(
       index = "0",
       arity = "0..1",
@@ -33,11 +33,7 @@ final class CompactionCommand extends ClientCommand {
   @Mixin private ConsentFlags consent = new ConsentFlags();
 
   @Override
-  public Integer call() throws IOException {
-    return connected(this::compact);
-  }
-
-  private int compact(Metastore store) throws IOException {
+  int run(Metastore store) throws IOException {
     long mark;
     if (revision != null && keep == null) {
       mark = PastPoint.revision(store, out(), "<revision>", revision, 1);

@@ -13,7 +13,6 @@ import io.metastore.tools.terminal.OutputRow;
 import io.metastore.tools.terminal.OutputTable;
 import io.metastore.tools.terminal.SafeText;
 import io.metastore.tools.terminal.TextStyle;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.Locale;
@@ -25,7 +24,7 @@ import picocli.CommandLine.Option;
 
 /** Command {@code metastore diff}. */
 @Command(name = "diff", description = "Show how a key or a prefix differs between two revisions.")
-final class DiffCommand extends ClientCommand {
+final class DiffCommand extends ConnectedCommand {
   @Mixin private KeySelection selection = new KeySelection();
 
   @Option(
@@ -47,11 +46,7 @@ final class DiffCommand extends ClientCommand {
   private boolean exitCode;
 
   @Override
-  public Integer call() throws IOException {
-    return connected(this::compare);
-  }
-
-  private int compare(Metastore store) {
+  int run(Metastore store) {
     long to = PastPoint.revision(store, out(), "--to", second, 0);
     long first =
         from == null

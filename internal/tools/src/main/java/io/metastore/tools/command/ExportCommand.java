@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 
 /** Command {@code metastore export}. */
 @Command(name = "export", description = "Write the keys of a prefix as JSON or YAML.")
-final class ExportCommand extends ClientCommand {
+final class ExportCommand extends ConnectedCommand {
   @Mixin private KeySyntax syntax = new KeySyntax();
 
   @Parameters(index = "0", paramLabel = "<prefix>", description = "The prefix; '' for all keys.")
@@ -66,11 +66,7 @@ final class ExportCommand extends ClientCommand {
   private long skipped;
 
   @Override
-  public Integer call() throws IOException {
-    return connected(this::export);
-  }
-
-  private int export(Metastore store) throws IOException {
+  int run(Metastore store) throws IOException {
     if (Path.of("-").equals(file)) {
       file = null;
     }

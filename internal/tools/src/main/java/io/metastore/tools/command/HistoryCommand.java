@@ -15,7 +15,6 @@ import io.metastore.tools.terminal.OutputRow;
 import io.metastore.tools.terminal.OutputTable;
 import io.metastore.tools.terminal.SafeText;
 import io.metastore.tools.terminal.TextStyle;
-import java.io.IOException;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
@@ -31,7 +30,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "history",
     description = "List the versions of a key, also of a deleted one, or the changes of a prefix.")
-final class HistoryCommand extends ClientCommand {
+final class HistoryCommand extends ConnectedCommand {
   private static final int PAGE_VERSIONS = 1000;
 
   /** With all digits, so that a time that is copied from the table selects its revision. */
@@ -76,11 +75,7 @@ final class HistoryCommand extends ClientCommand {
   private boolean detailed;
 
   @Override
-  public Integer call() throws IOException {
-    return connected(this::list);
-  }
-
-  private int list(Metastore store) {
+  int run(Metastore store) {
     long left = Notation.atLeast(1, "--limit", limit);
     OriginFilter filter =
         new OriginFilter(Optional.ofNullable(user), time("Since", since), time("Until", until));

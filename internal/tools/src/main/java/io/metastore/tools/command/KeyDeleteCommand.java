@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 
 /** Command {@code metastore del}. */
 @Command(name = "del", description = "Delete a key, or after a confirmation a prefix.")
-final class KeyDeleteCommand extends ClientCommand {
+final class KeyDeleteCommand extends ConnectedCommand {
   @Mixin private KeySelection selection = new KeySelection();
   @Mixin private ConsentFlags consent = new ConsentFlags();
 
@@ -32,8 +32,8 @@ final class KeyDeleteCommand extends ClientCommand {
   private boolean all;
 
   @Override
-  public Integer call() throws IOException {
-    return connected(store -> consent.isDryRun() ? list(store) : delete(store));
+  int run(Metastore store) throws IOException {
+    return consent.isDryRun() ? list(store) : delete(store);
   }
 
   private int list(Metastore store) {

@@ -6,7 +6,6 @@ import io.metastore.api.Metastore;
 import io.metastore.api.Range;
 import io.metastore.tools.terminal.OutputRow;
 import io.metastore.tools.terminal.OutputTable;
-import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -20,7 +19,7 @@ import picocli.CommandLine.Option;
       "Print the value of a key, or the keys and values of a prefix.",
       "A pipe gets the exact value. For a prefix it gets each key and each value with a line feed."
     })
-final class KeyGetCommand extends ClientCommand {
+final class KeyGetCommand extends ConnectedCommand {
   @Mixin private KeySelection selection = new KeySelection();
 
   @Option(
@@ -40,16 +39,12 @@ final class KeyGetCommand extends ClientCommand {
       description = "In a pipe, end keys and values of a prefix with a zero byte.")
   private boolean zero;
 
-  @Override
-  public Integer call() throws IOException {
-    return connected(this::get);
-  }
-
   KeySelection selection() {
     return selection;
   }
 
-  private int get(Metastore store) {
+  @Override
+  int run(Metastore store) {
     // One more key tells whether the limit cuts the output.
     long read = Notation.atLeast(0, "--limit", limit) == 0 ? 0 : Math.max(limit, limit + 1);
     long revision = PastPoint.revision(store, out(), "--rev", point, 0);

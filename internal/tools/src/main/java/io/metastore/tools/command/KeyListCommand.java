@@ -10,7 +10,6 @@ import io.metastore.tools.command.FolderSelection.Folder;
 import io.metastore.tools.terminal.OutputRow;
 import io.metastore.tools.terminal.OutputTable;
 import io.metastore.tools.terminal.TextStyle;
-import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,7 +17,7 @@ import picocli.CommandLine.Option;
 
 /** Command {@code metastore ls}. */
 @Command(name = "ls", description = "List the keys and folders in a folder; / separates folders.")
-final class KeyListCommand extends ClientCommand {
+final class KeyListCommand extends ConnectedCommand {
   private static final int PAGE_CHILDREN = 1000;
 
   @Mixin private FolderSelection selection = new FolderSelection();
@@ -34,11 +33,7 @@ final class KeyListCommand extends ClientCommand {
   private boolean zero;
 
   @Override
-  public Integer call() throws IOException {
-    return connected(this::list);
-  }
-
-  private int list(Metastore store) {
+  int run(Metastore store) {
     Folder folder = selection.find(store, out());
     try (OutputTable table = out().table()) {
       if (recursive) {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 
 /** Command {@code metastore put}. */
 @Command(name = "put", description = "Write a key.")
-final class KeyPutCommand extends ClientCommand {
+final class KeyPutCommand extends ConnectedCommand {
   private static final int VALUE_BYTES_MAX = 64 << 20;
 
   @Mixin private KeySyntax syntax = new KeySyntax();
@@ -52,11 +52,7 @@ final class KeyPutCommand extends ClientCommand {
   private @Nullable Long expected;
 
   @Override
-  public Integer call() throws IOException {
-    return connected(this::put);
-  }
-
-  private int put(Metastore store) throws IOException {
+  int run(Metastore store) throws IOException {
     if (lease != null && ttl != null) {
       throw CommandFailure.usage("--lease and --ttl exclude each other");
     }

@@ -7,7 +7,6 @@ import io.metastore.tools.command.FolderSelection.Folder;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.SafeText;
 import io.metastore.tools.terminal.TextStyle;
-import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,7 +14,7 @@ import picocli.CommandLine.Option;
 
 /** Command {@code metastore tree}. */
 @Command(name = "tree", description = "Draw the folders and keys below a folder.")
-final class KeyTreeCommand extends ClientCommand {
+final class KeyTreeCommand extends ConnectedCommand {
   private static final int DEPTH_MAX = 100;
 
   @Mixin private FolderSelection selection = new FolderSelection();
@@ -30,19 +29,16 @@ final class KeyTreeCommand extends ClientCommand {
   private int limit = 20;
 
   @Override
-  public Integer call() throws IOException {
-    return connected(
-        store -> {
-          Notation.atLeast(1, "--limit", limit);
-          if (Notation.atLeast(1, "--depth", depth) > DEPTH_MAX) {
-            throw CommandFailure.usage("--depth=" + depth + ": must be at most " + DEPTH_MAX);
-          }
-          Folder root = selection.find(store, out());
-          KeyTree.Child top = new KeyTree.Child(root.prefix(), root.keys(), Optional.empty());
-          print(top, root.prefix(), "", 0);
-          children(store, root, "", 1);
-          return 0;
-        });
+  int run(Metastore store) {
+    Notation.atLeast(1, "--limit", limit);
+    if (Notation.atLeast(1, "--depth", depth) > DEPTH_MAX) {
+      throw CommandFailure.usage("--depth=" + depth + ": must be at most " + DEPTH_MAX);
+    }
+    Folder root = selection.find(store, out());
+    KeyTree.Child top = new KeyTree.Child(root.prefix(), root.keys(), Optional.empty());
+    print(top, root.prefix(), "", 0);
+    children(store, root, "", 1);
+    return 0;
   }
 
   private void children(Metastore store, Folder folder, String indent, int level) {

@@ -13,14 +13,13 @@ import io.metastore.tools.terminal.OutputRow;
 import io.metastore.tools.terminal.OutputTable;
 import io.metastore.tools.terminal.SafeText;
 import io.metastore.tools.terminal.TextStyle;
-import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Command {@code metastore watch}. */
 @Command(name = "watch", description = "Print the changes of a key or a prefix as they happen.")
-final class KeyWatchCommand extends ClientCommand {
+final class KeyWatchCommand extends ConnectedCommand {
   @Mixin private KeySelection selection = new KeySelection();
 
   @Option(
@@ -33,11 +32,7 @@ final class KeyWatchCommand extends ClientCommand {
   private long count = Long.MAX_VALUE;
 
   @Override
-  public Integer call() throws IOException {
-    return connected(this::watch);
-  }
-
-  private int watch(Metastore store) {
+  int run(Metastore store) {
     long revision =
         PastPoint.revision(store, out(), "--rev", point, 0) + (PastPoint.isRevision(point) ? 0 : 1);
     Notation.atLeast(1, "--count", count);

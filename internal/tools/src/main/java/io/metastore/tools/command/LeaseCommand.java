@@ -8,7 +8,6 @@ import io.metastore.core.task.TaskScope;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.OutputRow;
-import io.metastore.tools.terminal.OutputTable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -33,15 +32,11 @@ final class LeaseCommand extends ClientCommand {
 
   @Command(name = "list", description = "List the leases with their times in seconds.")
   int list() throws IOException {
-    return connected(
-        store -> {
-          try (OutputTable table = out().table()) {
-            for (long id : store.leases()) {
-              store.leaseStatus(id).ifPresent(lease -> table.add(row(lease)));
-            }
-          }
-          return 0;
-        });
+    return listing(
+        store ->
+            store.leases().stream()
+                .flatMap(id -> store.leaseStatus(id).stream())
+                .map(LeaseCommand::row));
   }
 
   private static OutputRow row(LeaseStatus lease) {
@@ -66,9 +61,7 @@ final class LeaseCommand extends ClientCommand {
                   "%d s of %d s are left."
                       .formatted(lease.remaining().toSeconds(), lease.ttl().toSeconds()));
           if (!out().isJson()) {
-            try (OutputTable table = out().table()) {
-              keys.forEach(table::add);
-            }
+            out().table(keys.stream());
           }
           return 0;
         });

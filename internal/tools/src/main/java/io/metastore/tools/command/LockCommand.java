@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
       "The exit code is the command's. If the lock is lost, the command is stopped. Without a"
           + " command, the lock is held until this program is stopped."
     })
-final class LockCommand extends ClientCommand {
+final class LockCommand extends ConnectedCommand {
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 
   /** Longest time between SIGTERM and SIGKILL after the loss of the lock. */
@@ -81,11 +81,7 @@ final class LockCommand extends ClientCommand {
   }
 
   @Override
-  public Integer call() throws IOException {
-    return connected(this::lock);
-  }
-
-  private int lock(Metastore store) throws IOException {
+  int run(Metastore store) throws IOException {
     Duration wait = patience == null ? null : DurationText.parse("--wait", patience);
     Lock lock = store.lock(name);
     // Closing the lease releases the lock, or leaves its queue.

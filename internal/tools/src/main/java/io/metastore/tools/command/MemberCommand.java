@@ -6,7 +6,6 @@ import io.metastore.tools.ExitCodes;
 import io.metastore.tools.context.DurationText;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.OutputRow;
-import io.metastore.tools.terminal.OutputTable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -31,21 +30,16 @@ final class MemberCommand extends ClientCommand {
 
   @Command(name = "list", description = "List the members.")
   int list() throws IOException {
-    return connected(
-        store -> {
-          try (OutputTable table = out().table()) {
-            for (ClusterMember member : store.admin().members()) {
-              table.add(
-                  new OutputRow()
-                      .with("id", Notation.id(member.id()))
-                      .with("name", member.name())
-                      .with("role", role(member))
-                      .with("peer_urls", member.peerUrls())
-                      .with("client_urls", member.clientUrls()));
-            }
-          }
-          return 0;
-        });
+    return listing(store -> store.admin().members().stream().map(MemberCommand::row));
+  }
+
+  private static OutputRow row(ClusterMember member) {
+    return new OutputRow()
+        .with("id", Notation.id(member.id()))
+        .with("name", member.name())
+        .with("role", role(member))
+        .with("peer_urls", member.peerUrls())
+        .with("client_urls", member.clientUrls());
   }
 
   private static String role(ClusterMember member) {

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
       "Deleted keys come back, and newer keys are deleted. A key that changes meanwhile is not"
           + " overwritten. For backups see `metastore snapshot restore`."
     })
-final class RestoreCommand extends ClientCommand {
+final class RestoreCommand extends ConnectedCommand {
   @Mixin private KeySelection selection = new KeySelection();
 
   @Option(
@@ -48,11 +48,7 @@ final class RestoreCommand extends ClientCommand {
   @Mixin private ConsentFlags consent = new ConsentFlags();
 
   @Override
-  public Integer call() throws IOException {
-    return connected(this::restore);
-  }
-
-  private int restore(Metastore store) throws IOException {
+  int run(Metastore store) throws IOException {
     long revision = PastPoint.revision(store, out(), "--rev", point, 1);
     Restoration plan = Restoration.of(store, selection.keys(), revision).with(keepNew, leased);
     Preview preview = consent.isDryRun() ? list(store, plan) : sample(store, plan);

@@ -6,7 +6,6 @@ import io.metastore.api.KeyPermission.Access;
 import io.metastore.api.Keys;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.OutputRow;
-import io.metastore.tools.terminal.OutputTable;
 import java.io.IOException;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -24,32 +23,16 @@ final class RoleCommand extends ClientCommand {
 
   @Command(name = "list", description = "List the roles.")
   int list() throws IOException {
-    return connected(
-        store -> {
-          try (OutputTable table = out().table()) {
-            store
-                .admin()
-                .access()
-                .roles()
-                .forEach(role -> table.add(new OutputRow().with("role", role)));
-          }
-          return 0;
-        });
+    return listing(
+        store ->
+            store.admin().access().roles().stream()
+                .map(role -> new OutputRow().with("role", role)));
   }
 
   @Command(name = "get", description = "List the permissions of a role.")
   int get(@Parameters(paramLabel = "<role>") String role) throws IOException {
-    return connected(
-        store -> {
-          try (OutputTable table = out().table()) {
-            store
-                .admin()
-                .access()
-                .permissionsOf(role)
-                .forEach(permission -> table.add(row(permission)));
-          }
-          return 0;
-        });
+    return listing(
+        store -> store.admin().access().permissionsOf(role).stream().map(RoleCommand::row));
   }
 
   private static OutputRow row(KeyPermission permission) {

@@ -1,5 +1,6 @@
 package io.metastore.tools.command;
 
+import io.metastore.api.Metastore;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.CommandFailure;
@@ -18,10 +19,10 @@ import picocli.CommandLine.Command;
       "2:critical: it refuses reads or writes, or does not answer; or an argument is wrong",
       "9:the user is refused"
     })
-final class StatusCommand extends ClientCommand {
+final class StatusCommand extends ConnectedCommand {
   @Override
-  public Integer call() throws IOException {
-    return connected(store -> print(health(store)));
+  int run(Metastore store) throws IOException {
+    return print(health(store));
   }
 
   private int print(ClusterHealth health) {

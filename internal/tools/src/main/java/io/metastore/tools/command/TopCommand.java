@@ -11,7 +11,6 @@ import io.metastore.core.task.TaskScope;
 import io.metastore.tools.context.DurationText;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.OutputRow;
-import io.metastore.tools.terminal.OutputTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -201,9 +200,7 @@ final class TopCommand extends ClientCommand {
                   revisions / seconds,
                   seconds,
                   busiest.isEmpty() ? " none" : ""));
-      try (OutputTable table = out().table()) {
-        busiest.forEach(table::add);
-      }
+      out().table(busiest.stream());
       if (more > 0) {
         out().line("… " + Notation.count(more, "more folder"));
       }

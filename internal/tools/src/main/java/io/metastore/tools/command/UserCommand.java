@@ -3,11 +3,10 @@ package io.metastore.tools.command;
 import io.metastore.api.Metastore;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.OutputRow;
-import io.metastore.tools.terminal.OutputTable;
 import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -20,22 +19,16 @@ final class UserCommand extends ClientCommand {
 
   @Command(name = "list", description = "List the users with their roles.")
   int list() throws IOException {
-    return connected(store -> print(store, store.admin().access().users()));
+    return listing(store -> store.admin().access().users().stream().map(user -> row(store, user)));
   }
 
   @Command(name = "get", description = "Show the roles of a user.")
   int get(@Parameters(paramLabel = "<user>") String user) throws IOException {
-    return connected(store -> print(store, List.of(user)));
+    return listing(store -> Stream.of(row(store, user)));
   }
 
-  private int print(Metastore store, List<String> users) {
-    try (OutputTable table = out().table()) {
-      for (String user : users) {
-        table.add(
-            new OutputRow().with("user", user).with("roles", store.admin().access().rolesOf(user)));
-      }
-    }
-    return 0;
+  private static OutputRow row(Metastore store, String user) {
+    return new OutputRow().with("user", user).with("roles", store.admin().access().rolesOf(user));
   }
 
   @Command(

@@ -9,6 +9,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
+import java.util.stream.Stream;
 
 /** Buffered standard output of a command. A write that fails throws a {@link CommandFailure}. */
 public final class CommandOutput {
@@ -88,6 +89,13 @@ public final class CommandOutput {
   /** Begins a table, which must be closed. */
   public OutputTable table() {
     return new OutputTable(this);
+  }
+
+  /** Prints a whole table. */
+  public void table(Stream<OutputRow> rows) {
+    try (OutputTable table = table()) {
+      rows.forEachOrdered(table::add);
+    }
   }
 
   /** Empties the screen of a terminal. */

@@ -8,7 +8,6 @@ import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,15 +31,19 @@ public final class UpgradeCommand implements Runnable {
   private static final String ENDPOINTS =
       "--endpoints may have several URLs, separated by commas. They are tried in turn.";
 
+  private final PrintStream out;
+  private final StandardStreams streams;
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  private UpgradeCommand() {}
+  private UpgradeCommand(PrintStream out, StandardStreams streams) {
+    this.out = out;
+    this.streams = streams;
+  }
 
   /** Returns the command with its subcommands, which print to a stream. */
   public static CommandLine commandLine(PrintStream out, StandardStreams streams) {
-    return new CommandLine(new UpgradeCommand())
-        .addSubcommand(new Status(out, streams))
-        .addSubcommand(new Finalize(out, streams));
+    return new CommandLine(new UpgradeCommand(out, streams));
   }
 
   @Override
@@ -54,35 +57,19 @@ public final class UpgradeCommand implements Runnable {
       mixinStandardHelpOptions = true,
       sortOptions = false,
       description = {"Show the cluster version, and what each member supports.", ENDPOINTS})
-  static final class Status implements Callable<Integer> {
-    private final PrintStream out;
-    private final StandardStreams streams;
-
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private AccessFlags members = new AccessFlags();
-
-    @Option(names = "--json", description = "Print a JSON object instead of a table.")
-    private boolean json;
-
-    Status(PrintStream out, StandardStreams streams) {
-      this.out = out;
-      this.streams = streams;
+  int status(
+      @Mixin AccessFlags members,
+      @Option(names = "--json", description = "Print a JSON object instead of a table.")
+          boolean json)
+      throws IOException {
+    UpgradeReport report = new UpgradeReport(client(members).call(Call.UPGRADE_STATUS));
+    if (json) {
+      out.println(report.json());
+    } else {
+      report.table().forEach(out::println);
+      out.println(report.advice());
     }
-
-    @Override
-    public Integer call() throws IOException {
-      UpgradeClient client =
-          new UpgradeClient(
-              members.resolveNamed(streams).connection(streams), spec.commandLine().getErr());
-      UpgradeReport report = new UpgradeReport(client.call(Call.UPGRADE_STATUS));
-      if (json) {
-        out.println(report.json());
-      } else {
-        report.table().forEach(out::println);
-        out.println(report.advice());
-      }
-      return 0;
-    }
+    return 0;
   }
 
   /** Command {@code metastore upgrade finalize}. */
@@ -96,40 +83,29 @@ public final class UpgradeCommand implements Runnable {
             + " answer, and support the same newest version. A replica that does not answer is ignored.",
         ENDPOINTS
       })
-  static final class Finalize implements Callable<Integer> {
-    private final PrintStream out;
-    private final StandardStreams streams;
+  int upgrade(@Mixin AccessFlags members) throws IOException {
+    UpgradeClient client = client(members);
+    // Without this check, a cluster of two releases might be raised to a version between them.
+    int before = unobstructed(client.call(Call.UPGRADE_STATUS)).getVersion();
+    int after = unobstructed(client.call(Call.UPGRADE_FINALIZE)).getVersion();
+    out.println(
+        after == before
+            ? "The cluster version is " + after + " already."
+            : "The cluster version is raised from " + before + " to " + after + ".");
+    return 0;
+  }
 
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private AccessFlags members = new AccessFlags();
+  private UpgradeClient client(AccessFlags members) throws IOException {
+    return new UpgradeClient(
+        members.resolveNamed(streams).connection(streams), spec.commandLine().getErr());
+  }
 
-    Finalize(PrintStream out, StandardStreams streams) {
-      this.out = out;
-      this.streams = streams;
+  private static UpgradeStatus unobstructed(UpgradeStatus status) throws IOException {
+    Optional<String> obstacle = UpgradeObstacle.of(status);
+    if (obstacle.isPresent()) {
+      throw new IOException(
+          "the cluster version is " + status.getVersion() + ", and " + obstacle.get());
     }
-
-    @Override
-    public Integer call() throws IOException {
-      UpgradeClient client =
-          new UpgradeClient(
-              members.resolveNamed(streams).connection(streams), spec.commandLine().getErr());
-      // Without this check, a cluster of two releases might be raised to a version between them.
-      int before = unobstructed(client.call(Call.UPGRADE_STATUS)).getVersion();
-      int after = unobstructed(client.call(Call.UPGRADE_FINALIZE)).getVersion();
-      out.println(
-          after == before
-              ? "The cluster version is " + after + " already."
-              : "The cluster version is raised from " + before + " to " + after + ".");
-      return 0;
-    }
-
-    private static UpgradeStatus unobstructed(UpgradeStatus status) throws IOException {
-      Optional<String> obstacle = UpgradeObstacle.of(status);
-      if (obstacle.isPresent()) {
-        throw new IOException(
-            "the cluster version is " + status.getVersion() + ", and " + obstacle.get());
-      }
-      return status;
-    }
+    return status;
   }
 }

@@ -17,7 +17,6 @@ module io.metastore.bench {
   requires io.netty.common;
   requires io.netty.handler;
   requires io.netty.transport;
-  requires com.fasterxml.jackson.core;
   requires static org.jspecify;
 
   exports io.metastore.bench to

@@ -1,14 +1,14 @@
 package io.metastore.app.cli;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.app.config.ConfigException;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.plugin.EngineCheck;
 import io.metastore.app.plugin.StorageEngines;
-import io.metastore.protocol.text.JsonText;
 import io.metastore.raft.InstalledEngines.Installed;
 import io.metastore.raft.options.StartException;
 import io.metastore.tools.ExitCodes;
+import io.metastore.tools.terminal.JsonOutput;
+import io.metastore.tools.terminal.OutputRow;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -33,7 +33,15 @@ import picocli.CommandLine.Option;
 final class EnginesCommand implements Callable<Integer> {
   private static final String PLUGINS = "plugins-dir";
 
-  private record Row(String name, String version, String health, String from) {}
+  private record Row(String name, String version, String health, String from) {
+    OutputRow cells() {
+      return new OutputRow()
+          .with("name", name)
+          .with("version", version)
+          .with("health", health)
+          .with("from", from);
+    }
+  }
 
   private final Map<String, String> environment;
   private final PrintStream out;
@@ -66,7 +74,8 @@ final class EnginesCommand implements Callable<Integer> {
           new Row(engine.provider().name(), engine.provider().version(), health, engine.where()));
     }
     if (json) {
-      out.println(JsonText.spaced(document -> write(document, rows, engines.warnings())));
+      OutputRow all = new OutputRow().with("engines", rows.stream().map(Row::cells).toList());
+      out.println(JsonOutput.spaced(all.with("ignored", engines.warnings())));
     } else {
       printTable(rows, engines.warnings());
     }
@@ -86,22 +95,5 @@ final class EnginesCommand implements Callable<Integer> {
       out.println(line.formatted(row.name, row.version, row.from, row.health));
     }
     warnings.forEach(out::println);
-  }
-
-  private static void write(JsonGenerator json, List<Row> rows, List<String> warnings)
-      throws IOException {
-    json.writeStartObject();
-    json.writeArrayFieldStart("engines");
-    for (Row row : rows) {
-      json.writeStartObject();
-      json.writeStringField("name", row.name);
-      json.writeStringField("version", row.version);
-      json.writeStringField("health", row.health);
-      json.writeStringField("from", row.from);
-      json.writeEndObject();
-    }
-    json.writeEndArray();
-    JsonText.writeStrings(json, "ignored", warnings);
-    json.writeEndObject();
   }
 }

@@ -1,5 +1,6 @@
 package io.metastore.bench.result;
 
+import io.metastore.tools.terminal.JsonOutput;
 import java.util.Formatter;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -16,6 +17,14 @@ import org.HdrHistogram.AbstractHistogram;
 public record Figures(String headline, Map<String, Object> fields, boolean isClean)
     implements Printable {
   private static final double NANOS_PER_MILLI = 1e6;
+
+  /** Returns the fields with which every result begins, in a new map that keeps its order. */
+  public static Map<String, Object> firstFields(String operation, Map<String, Object> settings) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("operation", operation);
+    fields.put("settings", settings);
+    return fields;
+  }
 
   @Override
   public String text() {
@@ -35,7 +44,7 @@ public record Figures(String headline, Map<String, Object> fields, boolean isCle
 
   @Override
   public String json() {
-    return JsonEncoder.write(fields) + "\n";
+    return JsonOutput.spaced(fields) + "\n";
   }
 
   private static Object shown(Object value) {

@@ -1,8 +1,8 @@
 package io.metastore.bench.result;
 
 import io.metastore.bench.load.Measurements;
+import io.metastore.tools.terminal.JsonOutput;
 import java.util.Formatter;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.HdrHistogram.AbstractHistogram;
@@ -60,14 +60,12 @@ public record Report(String operation, Map<String, Object> settings, Measurement
   public String json() {
     Map<String, Object> fields = figures();
     fields.put("errors", outcome.errors());
-    return JsonEncoder.write(fields) + "\n";
+    return JsonOutput.spaced(fields) + "\n";
   }
 
   /** Returns the fields of the JSON form without the errors, in a new map that keeps its order. */
   public Map<String, Object> figures() {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("operation", operation);
-    fields.put("settings", settings);
+    Map<String, Object> fields = Figures.firstFields(operation, settings);
     fields.put("succeeded", outcome.succeeded());
     fields.put("failed", outcome.failed());
     fields.put("outstanding", outcome.outstanding());

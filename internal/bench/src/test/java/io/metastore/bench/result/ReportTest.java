@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.bench.load.Measurements;
+import io.metastore.tools.terminal.JsonOutput;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,6 +75,6 @@ final class ReportTest {
     fields.put("list", List.of(1, true, Double.NaN));
     assertEquals(
         "{\"quote\\\"\": \"back\\\\slash\\nline\\u0001\", \"list\": [1, true, null]}",
-        JsonEncoder.write(fields));
+        JsonOutput.spaced(fields));
   }
 }

@@ -1,11 +1,10 @@
 package io.metastore.tools.operation;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.core.message.MemberSupport;
 import io.metastore.core.message.UpgradeStatus;
 import io.metastore.protocol.UpgradeObstacle;
-import io.metastore.protocol.text.JsonText;
-import java.io.IOException;
+import io.metastore.tools.terminal.JsonOutput;
+import io.metastore.tools.terminal.OutputRow;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -38,22 +37,19 @@ record UpgradeReport(UpgradeStatus status) {
 
   /** Returns an object in one line. */
   String json() {
-    return JsonText.object(this::write);
+    return JsonOutput.compact(
+        new OutputRow()
+            .with("version", status.getVersion())
+            .with("target", status.getTarget())
+            .with("members", members().stream().map(UpgradeReport::row).toList()));
   }
 
-  private void write(JsonGenerator json) throws IOException {
-    json.writeNumberField("version", status.getVersion());
-    json.writeNumberField("target", status.getTarget());
-    json.writeArrayFieldStart("members");
-    for (MemberSupport member : members()) {
-      json.writeStartObject();
-      json.writeStringField("id", id(member));
-      json.writeStringField("name", member.getName());
-      json.writeNumberField("min", member.getMin());
-      json.writeNumberField("max", member.getMax());
-      json.writeEndObject();
-    }
-    json.writeEndArray();
+  private static OutputRow row(MemberSupport member) {
+    return new OutputRow()
+        .with("id", id(member))
+        .with("name", member.getName())
+        .with("min", member.getMin())
+        .with("max", member.getMax());
   }
 
   private List<MemberSupport> members() {

@@ -1,16 +1,8 @@
 package io.metastore.tools.terminal;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.api.Bytes;
-import io.metastore.protocol.text.JsonText;
-import java.io.IOException;
-import java.math.BigDecimal;
-import java.util.Base64;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +30,7 @@ public final class OutputRow {
 
   /** Returns the row as one line of JSON. Bytes that are not UTF-8 are in {@code NAME_base64}. */
   public String json() {
-    return SafeText.json(JsonText.of(this::write));
+    return SafeText.json(JsonOutput.compact(this));
   }
 
   Map<String, @Nullable Object> cells() {
@@ -47,39 +39,5 @@ public final class OutputRow {
 
   TextStyle style() {
     return style;
-  }
-
-  private void write(JsonGenerator json) throws IOException {
-    json.writeStartObject();
-    for (Map.Entry<String, @Nullable Object> cell : cells.entrySet()) {
-      Object value = cell.getValue();
-      if (value instanceof Bytes bytes) {
-        Optional<String> text = SafeText.utf8(bytes);
-        json.writeStringField(
-            text.isPresent() ? cell.getKey() : cell.getKey() + "_base64",
-            text.orElseGet(() -> Base64.getEncoder().encodeToString(bytes.toByteArray())));
-      } else if (value != null) {
-        json.writeFieldName(cell.getKey());
-        write(json, value);
-      }
-    }
-    json.writeEndObject();
-  }
-
-  private static void write(JsonGenerator json, Object value) throws IOException {
-    switch (value) {
-      case OutputRow row -> row.write(json);
-      case BigDecimal fraction -> json.writeNumber(fraction);
-      case Number number -> json.writeNumber(number.longValue());
-      case Boolean flag -> json.writeBoolean(flag);
-      case List<?> items -> {
-        json.writeStartArray();
-        for (Object item : items) {
-          write(json, Objects.requireNonNull(item));
-        }
-        json.writeEndArray();
-      }
-      default -> json.writeString(value.toString());
-    }
   }
 }

@@ -13,7 +13,8 @@ module io.metastore.tools {
   requires static org.jspecify;
 
   exports io.metastore.tools to
-      io.metastore.app;
+      io.metastore.app,
+      io.metastore.bench;
   exports io.metastore.tools.command to
       io.metastore.app;
   exports io.metastore.tools.context to

@@ -57,16 +57,14 @@ public final class BenchCommand extends CommandWithHelp {
    * option gives one line on standard error.
    */
   public static CommandLine commandLine(StandardStreams streams) {
-    OptionValues.Count count = new OptionValues.Count();
-    OptionValues.Rate rate = new OptionValues.Rate();
     return new CommandLine(new BenchCommand(streams))
-        .registerConverter(long.class, count)
-        .registerConverter(Long.class, count)
-        .registerConverter(double.class, rate)
+        .registerConverter(long.class, OptionValues::count)
+        .registerConverter(Long.class, OptionValues::count)
+        .registerConverter(double.class, OptionValues::rate)
         .registerConverter(Duration.class, OptionValues::duration)
-        .registerConverter(Arrivals.class, new OptionValues.Choice<>(Arrivals.values()))
-        .registerConverter(ListKind.class, new OptionValues.Choice<>(ListKind.values()))
-        .registerConverter(HistoryShape.class, new OptionValues.Choice<>(HistoryShape.values()))
+        .registerConverter(Arrivals.class, OptionValues.oneOf(Arrivals.values()))
+        .registerConverter(ListKind.class, OptionValues.oneOf(ListKind.values()))
+        .registerConverter(HistoryShape.class, OptionValues.oneOf(HistoryShape.values()))
         .setParameterExceptionHandler(
             (invalid, args) -> {
               CommandLine command = invalid.getCommandLine();

@@ -10,14 +10,15 @@ import io.metastore.bench.load.Limits;
 import io.metastore.bench.load.Loop;
 import io.metastore.bench.load.Measurements;
 import io.metastore.bench.load.Progress;
+import io.metastore.bench.load.WatchFleet;
 import io.metastore.bench.load.Workload;
 import io.metastore.bench.result.Printable;
 import io.metastore.bench.result.Report;
+import io.metastore.tools.ProgressLine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -32,34 +33,13 @@ final class BenchRun {
   private final PrintWriter out;
   private final PrintWriter err;
   private final ConnectionPool pool;
-  private final boolean terminal = Progress.stderrIsTerminal();
+  private final boolean terminal = ProgressLine.isTerminal(2);
 
-  private BenchRun(RunOptions options, CommandLine command, ConnectionPool pool) {
+  BenchRun(RunOptions options, CommandLine command, ConnectionPool pool) {
     this.options = options;
     this.out = command.getOut();
     this.err = command.getErr();
     this.pool = pool;
-  }
-
-  /** Part of a command that needs connections; it returns the exit code. */
-  interface Body {
-    int run(BenchRun run) throws IOException, InterruptedException;
-  }
-
-  /** Runs a command's body. A failed server or file gives one line and exit code 1. */
-  static int with(RunOptions options, CommandLine command, Body body) throws InterruptedException {
-    return with(options, options.conns(), command, body);
-  }
-
-  /** Runs a command's body on another number of connections than that of the options. */
-  static int with(RunOptions options, int connections, CommandLine command, Body body)
-      throws InterruptedException {
-    try (ConnectionPool pool = options.connect(connections)) {
-      return body.run(new BenchRun(options, command, pool));
-    } catch (IOException e) {
-      command.getErr().println("bench: " + e.getMessage());
-      return 1;
-    }
   }
 
   /** Returns the connections, in the order of their endpoints. */
@@ -90,6 +70,13 @@ final class BenchRun {
         new ClosedLoop(workload, limits, connections(), clients).run(progress(label));
     if (!outcome.isClean()) {
       throw new IOException(label + " failed: " + outcome.errors());
+    }
+  }
+
+  /** Waits until all watches of a fleet are created. */
+  void awaitCreated(WatchFleet fleet) throws IOException, InterruptedException {
+    if (!fleet.awaitCreated(options.giveUp(), progress("creating watches"))) {
+      throw new IOException("not all watches were created: " + fleet.errors());
     }
   }
 
@@ -133,11 +120,8 @@ final class BenchRun {
   }
 
   /** Prints the result of a load of single requests and returns the exit code. */
-  int report(String operation, Map<String, Object> details, Measurements outcome)
+  int report(String operation, Map<String, Object> settings, Measurements outcome)
       throws IOException {
-    Map<String, Object> settings = new LinkedHashMap<>();
-    options.describe(settings);
-    settings.putAll(details);
     return report(new Report(operation, settings, outcome));
   }
 

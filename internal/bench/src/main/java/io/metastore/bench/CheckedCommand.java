@@ -1,5 +1,6 @@
 package io.metastore.bench;
 
+import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -20,15 +21,23 @@ abstract class CheckedCommand extends CommandWithHelp implements Callable<Intege
       }
     }
     check(checks);
-    return run();
+    try {
+      return run();
+    } catch (IOException e) {
+      command().getErr().println("bench: " + e.getMessage());
+      return 1;
+    }
   }
 
   /** Checks the command's own options; does nothing unless overridden. */
   @Override
   public void check(OptionChecks checks) {}
 
-  /** Executes the command and returns its exit code. */
-  abstract int run() throws InterruptedException;
+  /**
+   * Executes the command and returns its exit code. A failed server or file gives one line and exit
+   * code 1.
+   */
+  abstract int run() throws IOException, InterruptedException;
 
   /** Returns the picocli command, which has the output streams. */
   final CommandLine command() {

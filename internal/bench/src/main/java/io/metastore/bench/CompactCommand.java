@@ -25,8 +25,8 @@ import picocli.CommandLine.Option;
       "Measure puts before, during and after a compaction of the whole history.",
       "The compaction is physical: the server answers when all old data is removed.",
     })
-final class CompactCommand extends CheckedCommand {
-  @Mixin private LoadOptions load = new LoadOptions();
+final class CompactCommand extends MeasuringCommand {
+  @Mixin private LoadOptions load = new LoadOptions(options);
   @Mixin private KeyOptions keys = new KeyOptions();
 
   @Option(
@@ -44,11 +44,7 @@ final class CompactCommand extends CheckedCommand {
   }
 
   @Override
-  int run() throws InterruptedException {
-    return BenchRun.with(load.run(), command(), this::run);
-  }
-
-  private int run(BenchRun run) throws IOException, InterruptedException {
+  int run(BenchRun run) throws IOException, InterruptedException {
     Workload puts = Workload.puts(keys.keys(), keys.values(), AckLog.none());
     Limits unlimited = load.limits().ending(Long.MAX_VALUE, Limits.UNLIMITED);
     Limits limits = unlimited.ending(Long.MAX_VALUE, around);
@@ -58,13 +54,9 @@ final class CompactCommand extends CheckedCommand {
     Measurements during = during(run, puts, unlimited, revision);
     Measurements after = load.loop(puts, limits, run.connections()).run(run.progress("after"));
 
-    Map<String, Object> settings = new LinkedHashMap<>();
-    load.run().describe(settings);
-    load.describe(settings);
+    Map<String, Object> settings = load.settings();
     keys.describe(settings);
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("operation", "compact");
-    fields.put("settings", settings);
+    Map<String, Object> fields = Figures.firstFields("compact", settings);
     fields.put("revision", revision);
     fields.put("before", figures(before));
     fields.put("during", figures(during));

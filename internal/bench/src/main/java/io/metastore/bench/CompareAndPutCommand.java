@@ -8,7 +8,6 @@ import io.metastore.bench.result.Figures;
 import io.metastore.bench.result.Report;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,14 +22,14 @@ import picocli.CommandLine.Option;
       "Update watched keys as Kubernetes does: put if the mod revision is the known one, else get.",
       "Every watcher must get every event of its range once, in order, with the previous value.",
     })
-final class CompareAndPutCommand extends CheckedCommand {
+final class CompareAndPutCommand extends MeasuringCommand {
   private static final String NAME = "compare-and-put";
   private static final int WATCHERS_MAX = 1_000_000;
 
   /** One reply lists all keys. */
   private static final int KEYS_MAX = 100_000;
 
-  @Mixin private LoadOptions load = new LoadOptions();
+  @Mixin private LoadOptions load = new LoadOptions(options);
   @Mixin private ValueSizeOption valueSize = new ValueSizeOption();
 
   @Option(
@@ -66,20 +65,14 @@ final class CompareAndPutCommand extends CheckedCommand {
   }
 
   @Override
-  int run() throws InterruptedException {
-    return BenchRun.with(load.run(), command(), this::run);
-  }
-
-  private int run(BenchRun run) throws IOException, InterruptedException {
-    int streams = (int) Math.min(watchers, load.run().conns());
+  int run(BenchRun run) throws IOException, InterruptedException {
+    int streams = (int) Math.min(watchers, options.conns());
     WatchPlan plan =
         new WatchPlan((int) watchers, 0, streams, (int) (ranges * rangeKeys), (int) rangeKeys);
     CompareAndPuts updates = new CompareAndPuts(plan, valueSize.bytes());
-    Duration giveUp = load.run().giveUp();
+    Duration giveUp = options.giveUp();
     WatchFleet fleet = updates.listAndWatch(run.connections());
-    if (!fleet.awaitCreated(giveUp, run.progress("creating watches"))) {
-      throw new IOException("not all watches were created: " + fleet.errors());
-    }
+    run.awaitCreated(fleet);
     run.warmUp(updates, load);
     if (!updates.awaitEvents(fleet, giveUp, run.progress("warm-up"))) {
       throw new IOException("events of the warm-up are missing or wrong: " + fleet.errors());
@@ -97,9 +90,7 @@ final class CompareAndPutCommand extends CheckedCommand {
   }
 
   private Figures result(Measurements outcome, WatchFleet fleet, long events) {
-    Map<String, Object> settings = new LinkedHashMap<>();
-    load.run().describe(settings);
-    load.describe(settings);
+    Map<String, Object> settings = load.settings();
     settings.put("valueSize", valueSize.bytes());
     settings.put("watchers", watchers);
     settings.put("ranges", ranges);

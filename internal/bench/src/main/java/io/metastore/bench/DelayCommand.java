@@ -62,7 +62,7 @@ final class DelayCommand extends CheckedCommand {
   }
 
   @Override
-  int run() throws InterruptedException {
+  int run() throws IOException, InterruptedException {
     try (DelayProxy proxy = new DelayProxy(roundTrip)) {
       for (Map.Entry<Integer, Integer> ports : targets.entrySet()) {
         var unused = proxy.forward(ports.getKey(), ports.getValue());
@@ -71,9 +71,6 @@ final class DelayCommand extends CheckedCommand {
       command().getErr().flush();
       proxy.await();
       return 0;
-    } catch (IOException e) {
-      command().getErr().println("bench: " + e.getMessage());
-      return 1;
     }
   }
 }

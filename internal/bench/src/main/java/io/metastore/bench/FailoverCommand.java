@@ -11,7 +11,6 @@ import io.metastore.core.task.TaskScope;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -28,8 +27,7 @@ import picocli.CommandLine.Parameters;
       "The endpoints are the members that stay. The command runs after --warmup. Puts may fail"
           + " meanwhile; the run fails if none is acknowledged for --give-up.",
     })
-final class FailoverCommand extends CheckedCommand {
-  @Mixin private RunOptions options = new RunOptions();
+final class FailoverCommand extends MeasuringCommand {
   @Mixin private KeyOptions keys = new KeyOptions();
 
   @Option(
@@ -55,11 +53,7 @@ final class FailoverCommand extends CheckedCommand {
   private List<String> fault = List.of();
 
   @Override
-  int run() throws InterruptedException {
-    return BenchRun.with(options, command(), this::run);
-  }
-
-  private int run(BenchRun run) throws IOException, InterruptedException {
+  int run(BenchRun run) throws IOException, InterruptedException {
     ProbingPuts puts = new ProbingPuts(keys.keys(), keys.values());
     Limits endless = new Limits(Long.MAX_VALUE, Limits.UNLIMITED, rate, Limits.UNLIMITED);
     Loop loop = new OpenLoop(puts, endless, Requester.inTurns(run.connections()), Arrivals.EVEN, 0);
@@ -79,14 +73,11 @@ final class FailoverCommand extends CheckedCommand {
       var unusedAfter = puts.awaitNewPut(options.giveUp());
       longestPause = puts.takeLongestPause();
     }
-    Map<String, Object> settings = new LinkedHashMap<>();
-    options.describe(settings);
+    Map<String, Object> settings = options.settings();
     settings.put("rate", rate);
     settings.put("command", fault);
     keys.describe(settings);
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("operation", "failover");
-    fields.put("settings", settings);
+    Map<String, Object> fields = Figures.firstFields("failover", settings);
     fields.put("firstPutMillis", firstPut.toNanos() / 1e6);
     fields.put("longestPauseMillis", longestPause.toNanos() / 1e6);
     String headline =

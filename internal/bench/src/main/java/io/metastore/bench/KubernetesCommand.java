@@ -10,10 +10,8 @@ import io.metastore.bench.load.OpenLoop;
 import io.metastore.bench.load.WatchFleet;
 import java.io.IOException;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Command {@code metastore bench kubernetes}. */
@@ -21,11 +19,9 @@ import picocli.CommandLine.Option;
     name = "kubernetes",
     description =
         "Write, get and watch at random times, as a Kubernetes cluster of some size does.")
-final class KubernetesCommand extends CheckedCommand {
+final class KubernetesCommand extends MeasuringCommand {
   private static final String NAME = "kubernetes";
   private static final int COUNT_MAX = 1_000_000;
-
-  @Mixin private RunOptions options = new RunOptions();
 
   @Option(
       names = "--nodes",
@@ -48,24 +44,21 @@ final class KubernetesCommand extends CheckedCommand {
   }
 
   @Override
-  int run() throws InterruptedException {
-    return BenchRun.with(options, command(), this::run);
-  }
-
-  private int run(BenchRun run) throws IOException, InterruptedException {
+  int run(BenchRun run) throws IOException, InterruptedException {
     Requester inTurns = Requester.inTurns(run.connections());
     KubernetesRequests requests = KubernetesRequests.create(inTurns, (int) nodes, gets);
     WatchFleet fleet = requests.watch(run.connections());
-    if (!fleet.awaitCreated(options.giveUp(), run.progress("creating watches"))) {
-      throw new IOException("not all watches were created: " + fleet.errors());
-    }
+    run.awaitCreated(fleet);
     run.say("the load begins");
     Limits limits = options.limits(requests.perSecond());
     Function<Limits, Loop> loop =
         ending -> new OpenLoop(requests, ending, inTurns, Arrivals.RANDOM, 1);
     run.warmUp(limits, loop);
     Measurements outcome = loop.apply(limits).run(run.progress(NAME));
-    int exitCode = run.report(NAME, new TreeMap<>(Map.of("nodes", nodes, "gets", gets)), outcome);
+    Map<String, Object> settings = options.settings();
+    settings.put("gets", gets);
+    settings.put("nodes", nodes);
+    int exitCode = run.report(NAME, settings, outcome);
     if (!fleet.awaitEvents(requests.changes(), options.giveUp(), run.progress("events"))
         || !fleet.errors().isEmpty()) {
       throw new IOException("events are missing or wrong: " + fleet.errors());

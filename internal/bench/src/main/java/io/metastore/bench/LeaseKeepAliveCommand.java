@@ -6,7 +6,6 @@ import io.metastore.bench.load.LeaseWorkloads;
 import io.metastore.bench.load.Limits;
 import io.metastore.bench.load.Measurements;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -21,13 +20,11 @@ import picocli.CommandLine.Option;
       "Renew leases in turns, on streams with one outstanding renewal each.",
       "The leases are granted before the measurement and revoked after it.",
     })
-final class LeaseKeepAliveCommand extends CheckedCommand {
+final class LeaseKeepAliveCommand extends MeasuringCommand {
   private static final int LEASES_MAX = 10_000_000;
   private static final int STREAMS_MAX = 100_000;
   private static final long TTL_MAX = 9_000_000_000L;
   private static final int GRANT_CLIENTS = 100;
-
-  @Mixin private RunOptions options = new RunOptions();
 
   @Option(
       names = "--leases",
@@ -60,11 +57,7 @@ final class LeaseKeepAliveCommand extends CheckedCommand {
   }
 
   @Override
-  int run() throws InterruptedException {
-    return BenchRun.with(options, command(), this::run);
-  }
-
-  private int run(BenchRun run) throws IOException, InterruptedException {
+  int run(BenchRun run) throws IOException, InterruptedException {
     LeaseWorkloads set = new LeaseWorkloads((int) leases, ttl);
     run.prepare("grant", set.grant(), leases, GRANT_CLIENTS);
     List<Connection> connections = run.connections();
@@ -78,7 +71,7 @@ final class LeaseKeepAliveCommand extends CheckedCommand {
     if (outcome.isClean()) {
       run.prepare("revoke", set.revoke(), leases, GRANT_CLIENTS);
     }
-    Map<String, Object> settings = new LinkedHashMap<>();
+    Map<String, Object> settings = options.settings();
     settings.put("leases", leases);
     settings.put("ttlSeconds", ttl);
     settings.put("streams", streams);

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
       "The prefix must have exactly the keys of --key-space, as --prefill puts them. Some lists"
           + " overwrite keys.",
     })
-final class ListCommand extends CheckedCommand {
+final class ListCommand extends MeasuringCommand {
   private static final long REPEATS_DEFAULT = 3;
   private static final int FILL_PUTS_MAX = 100;
   private static final int FILL_BYTES_MAX = 512 << 10;
@@ -41,7 +41,6 @@ final class ListCommand extends CheckedCommand {
   /** Clients that put during a list: enough to keep the rate when some puts are slow. */
   private static final int PUT_CLIENTS = 32;
 
-  @Mixin private RunOptions options = new RunOptions();
   @Mixin private KeyOptions keys = new KeyOptions();
 
   @Option(
@@ -107,12 +106,13 @@ final class ListCommand extends CheckedCommand {
   }
 
   @Override
-  int run() throws InterruptedException {
+  int connections() {
     // A separate connection for the puts, as their answers must not queue behind a list.
-    return BenchRun.with(options, options.conns() + 1, command(), this::run);
+    return options.conns() + 1;
   }
 
-  private int run(BenchRun run) throws IOException, InterruptedException {
+  @Override
+  int run(BenchRun run) throws IOException, InterruptedException {
     if (prefill) {
       fill(run);
     }
@@ -211,16 +211,13 @@ final class ListCommand extends CheckedCommand {
   }
 
   private Figures result() {
-    Map<String, Object> settings = new LinkedHashMap<>();
-    options.describe(settings);
+    Map<String, Object> settings = options.settings();
     keys.describe(settings);
     settings.put("pageSize", pageSize);
     if (!putsDuring.isEmpty()) {
       settings.put("putRate", putRate);
     }
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("operation", "list");
-    fields.put("settings", settings);
+    Map<String, Object> fields = Figures.firstFields("list", settings);
     fields.putAll(measured);
     fields.put("errors", errors);
     String headline = String.format(Locale.ROOT, "list: %,d keys", keys.keys().space());

@@ -19,7 +19,7 @@ final class LoadOptions implements CheckedOptions {
   private static final int CLIENTS_MAX = 1_000_000;
   private static final int PREPARING_CLIENTS = 100;
 
-  @Mixin private RunOptions run = new RunOptions();
+  private final RunOptions run;
 
   @Option(
       names = "--clients",
@@ -60,10 +60,13 @@ final class LoadOptions implements CheckedOptions {
   @Option(names = "--reconnect", description = "Open and close a connection for each request.")
   private boolean reconnect;
 
+  LoadOptions(RunOptions run) {
+    this.run = run;
+  }
+
   @Override
   public void check(OptionChecks checks) {
     checks.between("--clients", clients, 1, CLIENTS_MAX);
-    run.check(checks);
     checks.allow(
         !skipLost || ((arrivals != null || roundRobin) && !reconnect),
         "--skip-lost",
@@ -92,10 +95,6 @@ final class LoadOptions implements CheckedOptions {
         : new OpenLoop(workload, limits, inTurns, arrivals, arrivalsSeed);
   }
 
-  RunOptions run() {
-    return run;
-  }
-
   /** Returns the number of clients that prepare a measurement. */
   int preparingClients() {
     return arrivals == null ? (int) clients : PREPARING_CLIENTS;
@@ -106,8 +105,9 @@ final class LoadOptions implements CheckedOptions {
     return run.limits(rate.perSecond());
   }
 
-  /** Adds the settings to those that are printed with a result. */
-  void describe(Map<String, Object> settings) {
+  /** Returns {@link RunOptions#settings} with these options added. */
+  Map<String, Object> settings() {
+    Map<String, Object> settings = run.settings();
     if (arrivals == null) {
       settings.put("clients", clients);
     } else {
@@ -124,5 +124,6 @@ final class LoadOptions implements CheckedOptions {
       settings.put("skipLost", true);
     }
     rate.describe(settings);
+    return settings;
   }
 }

@@ -2,7 +2,6 @@ package io.metastore.bench;
 
 import io.metastore.bench.load.Workload;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -12,10 +11,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "mix",
     description = "Mix linearizable gets and puts at random, and measure the latency of each kind.")
-final class MixCommand extends CheckedCommand {
+final class MixCommand extends MeasuringCommand {
   private static final int SHARE_MAX = 1_000_000;
 
-  @Mixin private LoadOptions load = new LoadOptions();
+  @Mixin private LoadOptions load = new LoadOptions(options);
   @Mixin private KeyOptions keys = new KeyOptions();
 
   @Option(
@@ -45,16 +44,11 @@ final class MixCommand extends CheckedCommand {
   }
 
   @Override
-  int run() throws InterruptedException {
-    return BenchRun.with(load.run(), command(), this::run);
-  }
-
-  private int run(BenchRun run) throws IOException, InterruptedException {
+  int run(BenchRun run) throws IOException, InterruptedException {
     if (prefill) {
       run.prefill(keys, load);
     }
-    Map<String, Object> settings = new LinkedHashMap<>();
-    load.describe(settings);
+    Map<String, Object> settings = load.settings();
     keys.describe(settings);
     settings.put("gets", gets);
     settings.put("puts", puts);

@@ -3,42 +3,37 @@ package io.metastore.bench;
 import io.metastore.tools.context.DurationText;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parsers of option values. Each error names the allowed values. */
 final class OptionValues {
+  private static final int RATE_MAX = 1_000_000_000;
+
   private OptionValues() {}
 
-  /** Parser of whole numbers, which may have underscores between digits. */
-  static final class Count implements ITypeConverter<Long> {
-    @Override
-    public Long convert(String text) {
-      try {
-        return Long.valueOf(text.replaceAll("(?<=\\d)_(?=\\d)", ""));
-      } catch (NumberFormatException e) {
-        throw new TypeConversionException("'" + text + "' must be a whole number");
-      }
+  /** Parses a whole number, which may have underscores between digits. */
+  static long count(String text) {
+    try {
+      return Long.parseLong(text.replaceAll("(?<=\\d)_(?=\\d)", ""));
+    } catch (NumberFormatException e) {
+      throw new TypeConversionException("'" + text + "' must be a whole number");
     }
   }
 
-  /** Parser of rates in events per second. */
-  static final class Rate implements ITypeConverter<Double> {
-    private static final int MAX = 1_000_000_000;
-
-    @Override
-    public Double convert(String text) {
-      try {
-        double rate = Double.parseDouble(text);
-        if (rate > 0 && rate <= MAX) {
-          return rate;
-        }
-      } catch (NumberFormatException e) {
-        // Reported below.
+  /** Parses a rate in events per second. */
+  static double rate(String text) {
+    try {
+      double rate = Double.parseDouble(text);
+      if (rate > 0 && rate <= RATE_MAX) {
+        return rate;
       }
-      throw new TypeConversionException(
-          "'" + text + "' must be a number per second, above 0 and at most " + MAX);
+    } catch (NumberFormatException e) {
+      // Reported below.
     }
+    throw new TypeConversionException(
+        "'" + text + "' must be a number per second, above 0 and at most " + RATE_MAX);
   }
 
   /** Parses a duration that is not negative. */
@@ -48,22 +43,15 @@ final class OptionValues {
         .orElseThrow(() -> new TypeConversionException("'" + text + "' " + DurationText.FORM));
   }
 
-  /** Converter of one of some values, each named by its {@code toString}. */
-  static final class Choice<T> implements ITypeConverter<T> {
-    private final List<T> values;
-
-    Choice(T[] values) {
-      this.values = List.of(values);
-    }
-
-    @Override
-    public T convert(String text) {
-      List<String> names = values.stream().map(Object::toString).toList();
+  /** Returns a converter to one of some values, by their texts. */
+  static <T> ITypeConverter<T> oneOf(T[] values) {
+    List<String> names = Stream.of(values).map(Object::toString).toList();
+    return text -> {
       if (!names.contains(text)) {
         throw new TypeConversionException(
             "'" + text + "' must be one of " + String.join(", ", names));
       }
-      return values.get(names.indexOf(text));
-    }
+      return values[names.indexOf(text)];
+    };
   }
 }

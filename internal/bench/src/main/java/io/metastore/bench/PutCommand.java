@@ -7,7 +7,6 @@ import io.metastore.bench.load.Measurements;
 import io.metastore.bench.load.Workload;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -18,8 +17,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "put",
     description = "Put values as fast as the server acknowledges them, or at a rate.")
-final class PutCommand extends CheckedCommand {
-  @Mixin private LoadOptions load = new LoadOptions();
+final class PutCommand extends MeasuringCommand {
+  @Mixin private LoadOptions load = new LoadOptions(options);
   @Mixin private KeyOptions keys = new KeyOptions();
 
   @Option(
@@ -59,13 +58,8 @@ final class PutCommand extends CheckedCommand {
   }
 
   @Override
-  int run() throws InterruptedException {
-    return BenchRun.with(load.run(), command(), this::run);
-  }
-
-  private int run(BenchRun run) throws IOException, InterruptedException {
-    Map<String, Object> settings = new LinkedHashMap<>();
-    load.describe(settings);
+  int run(BenchRun run) throws IOException, InterruptedException {
+    Map<String, Object> settings = load.settings();
     keys.describe(settings);
     if (deleteAfter != null) {
       settings.put("deleteAfter", deleteAfter);

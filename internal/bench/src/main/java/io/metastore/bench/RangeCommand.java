@@ -2,7 +2,6 @@ package io.metastore.bench;
 
 import io.metastore.bench.load.Workload;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -13,8 +12,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "range",
     description = "Get single keys, by linearizable reads unless --serializable is given.")
-final class RangeCommand extends CheckedCommand {
-  @Mixin private LoadOptions load = new LoadOptions();
+final class RangeCommand extends MeasuringCommand {
+  @Mixin private LoadOptions load = new LoadOptions(options);
   @Mixin private KeyOptions keys = new KeyOptions();
 
   @ArgGroup private Consistency consistency = new Consistency();
@@ -28,16 +27,11 @@ final class RangeCommand extends CheckedCommand {
   private boolean allKeys;
 
   @Override
-  int run() throws InterruptedException {
-    return BenchRun.with(load.run(), command(), this::run);
-  }
-
-  private int run(BenchRun run) throws IOException, InterruptedException {
+  int run(BenchRun run) throws IOException, InterruptedException {
     if (prefill) {
       run.prefill(keys, load);
     }
-    Map<String, Object> settings = new LinkedHashMap<>();
-    load.describe(settings);
+    Map<String, Object> settings = load.settings();
     keys.describe(settings);
     settings.put("consistency", consistency.isSerializable() ? "serializable" : "linearizable");
     if (allKeys) {

@@ -6,6 +6,7 @@ import io.metastore.bench.load.Limits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -123,10 +124,12 @@ final class RunOptions implements CheckedOptions {
     return new Limits(total == null ? unset : total, duration, perSecond, giveUp);
   }
 
-  /** Adds the settings to those that are printed with a result. */
-  void describe(Map<String, Object> settings) {
+  /** Returns these options for a report, in a new map to which a command adds its own. */
+  Map<String, Object> settings() {
+    Map<String, Object> settings = new LinkedHashMap<>();
     settings.put("endpoints", endpoints.list().stream().map(ServerAddress::toString).toList());
     settings.put("connections", conns);
     settings.put("warmupSeconds", warmup.toMillis() / 1e3);
+    return settings;
   }
 }

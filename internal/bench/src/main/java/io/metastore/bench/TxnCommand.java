@@ -2,7 +2,6 @@ package io.metastore.bench;
 
 import io.metastore.bench.load.Workload;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,10 +14,10 @@ import picocli.CommandLine.Option;
       "Execute transactions with one comparison, then gets and puts of consecutive keys.",
       "The quickest way to fill a server: --txn-ops 100 --txn-gets 0 --sequential-keys.",
     })
-final class TxnCommand extends CheckedCommand {
+final class TxnCommand extends MeasuringCommand {
   private static final int OPS_MAX = 100_000;
 
-  @Mixin private LoadOptions load = new LoadOptions();
+  @Mixin private LoadOptions load = new LoadOptions(options);
   @Mixin private KeyOptions keys = new KeyOptions();
 
   @Option(
@@ -47,13 +46,8 @@ final class TxnCommand extends CheckedCommand {
   }
 
   @Override
-  int run() throws InterruptedException {
-    return BenchRun.with(load.run(), command(), this::run);
-  }
-
-  private int run(BenchRun run) throws IOException, InterruptedException {
-    Map<String, Object> settings = new LinkedHashMap<>();
-    load.describe(settings);
+  int run(BenchRun run) throws IOException, InterruptedException {
+    Map<String, Object> settings = load.settings();
     keys.describe(settings);
     settings.put("operations", operations);
     settings.put("gets", gets);

@@ -7,6 +7,7 @@ import io.metastore.bench.load.Limits;
 import io.metastore.bench.load.Measurements;
 import io.metastore.bench.load.Progress;
 import io.metastore.bench.load.Workload;
+import io.metastore.tools.ProgressLine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,13 +50,9 @@ final class VerifyCommand extends CheckedCommand {
   }
 
   @Override
-  int run() throws InterruptedException {
-    CommandLine command = command();
+  int run() throws IOException, InterruptedException {
     try (ConnectionPool pool = endpoints.connect(endpoints.list().size(), 1)) {
-      return verify(command, pool);
-    } catch (IOException e) {
-      command.getErr().println("bench: " + e.getMessage());
-      return 1;
+      return verify(command(), pool);
     }
   }
 
@@ -64,7 +61,7 @@ final class VerifyCommand extends CheckedCommand {
     Limits limits = new Limits(keys.size(), Limits.UNLIMITED, Limits.UNPACED, SILENCE_MAX);
     Measurements outcome =
         new ClosedLoop(workload, limits, pool.all(), CLIENTS)
-            .run(new Progress("verify", command.getErr(), Progress.stderrIsTerminal()));
+            .run(new Progress("verify", command.getErr(), ProgressLine.isTerminal(2)));
     command
         .getOut()
         .printf("verified %d of %d acknowledged puts%n", outcome.succeeded(), keys.size());

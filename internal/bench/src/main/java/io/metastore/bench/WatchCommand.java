@@ -1,6 +1,7 @@
 package io.metastore.bench;
 
 import io.metastore.bench.load.Limits;
+import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -13,10 +14,9 @@ import picocli.CommandLine.Option;
       "The delay is the time from sending the put, by this process, to the arrival of the event.",
       "Every watcher must get every event once, in order; the run ends when all have arrived.",
     })
-final class WatchCommand extends CheckedCommand {
+final class WatchCommand extends MeasuringCommand {
   private static final int WRITERS_MAX = 100_000;
 
-  @Mixin private RunOptions options = new RunOptions();
   @Mixin private WatcherOptions watches = new WatcherOptions();
   @Mixin private ValueSizeOption valueSize = new ValueSizeOption();
 
@@ -42,7 +42,12 @@ final class WatchCommand extends CheckedCommand {
   }
 
   @Override
-  int run() throws InterruptedException {
+  int connections() {
+    return options.conns() + 1;
+  }
+
+  @Override
+  int run(BenchRun run) throws IOException, InterruptedException {
     return new WatchRun(
             "watch",
             options,
@@ -51,6 +56,6 @@ final class WatchCommand extends CheckedCommand {
             (int) writers,
             putRate,
             valueSize.bytes())
-        .start(command());
+        .run(run);
   }
 }

@@ -21,13 +21,12 @@ import picocli.CommandLine.Option;
           + " all have every event.",
       "Each shape is measured once: --total, --duration and --warmup have no effect.",
     })
-final class WatchHistoryCommand extends CheckedCommand {
+final class WatchHistoryCommand extends MeasuringCommand {
   private static final int WATCHERS_MAX = 100_000;
   private static final int REVISIONS_MAX = 10_000_000;
   private static final int RANGE_KEYS_MAX = 10_000;
   private static final int WRITERS_MAX = 100_000;
 
-  @Mixin private RunOptions options = new RunOptions();
   @Mixin private ValueSizeOption valueSize = new ValueSizeOption();
 
   @Option(
@@ -99,16 +98,10 @@ final class WatchHistoryCommand extends CheckedCommand {
   }
 
   @Override
-  int run() throws InterruptedException {
-    return BenchRun.with(options, command(), this::run);
-  }
-
-  private int run(BenchRun run) throws IOException, InterruptedException {
+  int run(BenchRun run) throws IOException, InterruptedException {
     History history = new History(plan(), valueSize.bytes(), (int) revisions);
     run.prepare("history", history, revisions, (int) writers);
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("operation", "watch-history");
-    fields.put("settings", settings());
+    Map<String, Object> fields = Figures.firstFields("watch-history", settings());
     Map<String, Long> errors = new LinkedHashMap<>();
     for (HistoryShape shape : shapes) {
       History.Replay replay =
@@ -128,8 +121,7 @@ final class WatchHistoryCommand extends CheckedCommand {
   }
 
   private Map<String, Object> settings() {
-    Map<String, Object> settings = new LinkedHashMap<>();
-    options.describe(settings);
+    Map<String, Object> settings = options.settings();
     settings.put("revisions", revisions);
     settings.put("writers", writers);
     settings.put("watchers", watchers);

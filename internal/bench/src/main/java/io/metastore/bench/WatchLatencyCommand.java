@@ -1,6 +1,7 @@
 package io.metastore.bench;
 
 import io.metastore.bench.load.WatchPlan;
+import java.io.IOException;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -14,10 +15,9 @@ import picocli.CommandLine.Option;
           + " that one writer puts at a fixed rate.",
       "The delay is the time from sending the put, by this process, to the arrival of the event.",
     })
-final class WatchLatencyCommand extends CheckedCommand {
+final class WatchLatencyCommand extends MeasuringCommand {
   private static final int WATCHERS_MAX = 100_000;
 
-  @Mixin private RunOptions options = new RunOptions();
   @Mixin private ValueSizeOption valueSize = new ValueSizeOption();
 
   @Option(
@@ -45,9 +45,14 @@ final class WatchLatencyCommand extends CheckedCommand {
   }
 
   @Override
-  int run() throws InterruptedException {
+  int connections() {
+    return options.conns() + 1;
+  }
+
+  @Override
+  int run(BenchRun run) throws IOException, InterruptedException {
     return new WatchRun(
             "watch-latency", options, plan(), Duration.ZERO, 1, putRate, valueSize.bytes())
-        .start(command());
+        .run(run);
   }
 }

@@ -15,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import picocli.CommandLine;
 
 /**
  * Run of the commands with watches, from opening the streams to the result. Used by the main thread
@@ -54,20 +53,16 @@ record WatchRun(
         "must be at least " + Long.BYTES + ", as each value has a time");
   }
 
-  /** Executes the run and returns the exit code. */
-  int start(CommandLine command) throws InterruptedException {
-    // A separate connection for the writers, as their answers must not queue behind events.
-    return BenchRun.with(options, options.conns() + 1, command, this::run);
-  }
-
-  private int run(BenchRun run) throws IOException, InterruptedException {
+  /**
+   * Executes the run and returns the exit code. The writers get one more connection than {@code
+   * --conns}, as their answers must not queue behind events.
+   */
+  int run(BenchRun run) throws IOException, InterruptedException {
     List<Connection> watching = run.connections().subList(0, options.conns());
     List<Connection> writing = run.connections().subList(options.conns(), options.conns() + 1);
     long opening = System.nanoTime();
     WatchFleet fleet = WatchFleet.open(plan, watching);
-    if (!fleet.awaitCreated(options.giveUp(), run.progress("creating watches"))) {
-      throw new IOException("not all watches were created: " + fleet.errors());
-    }
+    run.awaitCreated(fleet);
     double createSeconds = (System.nanoTime() - opening) / 1e9;
     if (!hold.isZero()) {
       run.say("all %d watches are there".formatted(plan.all()));
@@ -140,8 +135,7 @@ record WatchRun(
       double createSeconds,
       Map<String, Object> measured,
       List<Measurements> written) {
-    Map<String, Object> settings = new LinkedHashMap<>();
-    options.describe(settings);
+    Map<String, Object> settings = options.settings();
     settings.put("watchers", plan.watchers());
     settings.put("idleWatchers", plan.idle());
     settings.put("streams", plan.streams());
@@ -159,9 +153,7 @@ record WatchRun(
         errors.put("put not answered", outcome.outstanding());
       }
     }
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("operation", operation);
-    fields.put("settings", settings);
+    Map<String, Object> fields = Figures.firstFields(operation, settings);
     fields.put("createSeconds", createSeconds);
     fields.putAll(measured);
     fields.put("errors", errors);

@@ -10,8 +10,8 @@
  * <p>The packages below depend on each other in one direction: {@code result} prints the
  * measurements of {@code load}, and {@code load} sends its requests through {@code client}. {@code
  * delay} stands alone. Only this package uses picocli. The load generator uses etcd's messages, a
- * few utilities of metastore-protocol and the connection flags of metastore-tools, and nothing of
- * the server.
+ * few utilities of metastore-protocol and the connection flags and output of metastore-tools, and
+ * nothing of the server.
  */
 @NullMarked
 package io.metastore.bench;

@@ -1,9 +1,6 @@
 package io.metastore.bench.load;
 
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
@@ -28,17 +25,6 @@ public final class Progress {
     this.label = label;
     this.err = err;
     this.terminal = terminal;
-  }
-
-  /** Returns true if standard error is a terminal, as far as Java can find out. */
-  public static boolean stderrIsTerminal() {
-    try {
-      Path target = Files.readSymbolicLink(Path.of("/proc/self/fd/2"));
-      return target.startsWith("/dev/pts") || target.toString().startsWith("/dev/tty");
-    } catch (IOException | UnsupportedOperationException noProcFileSystem) {
-      // Unknown: occasional lines are readable everywhere.
-      return false;
-    }
   }
 
   /** Shows the state if the last display is old enough. The counts are totals of the run. */

@@ -13,7 +13,7 @@ import org.HdrHistogram.AtomicHistogram;
 /** Latencies and errors of a run so far. Thread-safe. */
 final class Tally {
   /** Highest latency that is recorded; a histogram takes about 200 kB for it. */
-  private static final long LATENCY_MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
+  static final long LATENCY_MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private static final long LATENCY_UNIT_NANOS = 1_000;
   private static final int LATENCY_DIGITS = 3;
@@ -28,7 +28,7 @@ final class Tally {
     this.byKind = workload.kinds().stream().map(kind -> histogram()).toList();
   }
 
-  private static AtomicHistogram histogram() {
+  static AtomicHistogram histogram() {
     return new AtomicHistogram(LATENCY_UNIT_NANOS, LATENCY_MAX_NANOS, LATENCY_DIGITS);
   }
 

@@ -25,15 +25,11 @@ import org.HdrHistogram.AtomicHistogram;
 public final class WatchFleet {
   private static final String MISSED = "event missed";
   private static final String SURPLUS = "event of no acknowledged put";
-  private static final long DELAY_UNIT_NANOS = 1_000;
-  private static final long DELAY_MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
-  private static final int DELAY_DIGITS = 3;
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final WatchPlan plan;
   private final List<WatchReader> readers = new ArrayList<>();
-  private final AtomicHistogram delays =
-      new AtomicHistogram(DELAY_UNIT_NANOS, DELAY_MAX_NANOS, DELAY_DIGITS);
+  private final AtomicHistogram delays = Tally.histogram();
   private final LongAdder delivered = new LongAdder();
   private final LongAdder withoutPrevious = new LongAdder();
   private final AtomicInteger created = new AtomicInteger();
@@ -76,7 +72,7 @@ public final class WatchFleet {
   }
 
   void delay(long nanos) {
-    delays.recordValue(Math.clamp(nanos, 0, DELAY_MAX_NANOS));
+    delays.recordValue(Math.clamp(nanos, 0, Tally.LATENCY_MAX_NANOS));
   }
 
   void delivered(WatchMessage message, long atNanos) {

@@ -38,7 +38,7 @@ jobs:
       matrix:
         group: ${{ fromJSON(needs.groups.outputs.names) }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 150
     # The tests compare with Debian's etcd. They also mount disks and start containers, for which they need root.
     container:
       image: debian:12
@@ -73,7 +73,7 @@ jobs:
           key: build-${{ hashFiles('pom.xml', 'tests/compatibility/releases.txt') }}
           restore-keys: build-
       # A container does not get the files of the loop devices that the kernel adds after its start.
-      - if: matrix.group == 'power-cuts'
+      - if: matrix.group == 'faults' || matrix.group == 'loads'
         run: for n in $(seq 0 31); do [ -e "/dev/loop$n" ] || mknod "/dev/loop$n" b 7 "$n"; done
       # The job of the group essential is the plain run. Each night the random tests get a new seed.
       - run: >-

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers with the same flags and one certificate, behind a name with several addresses. */
-@Tag("deployments")
+@Tag("faults")
 @EnabledOnOs(OS.LINUX)
 final class AutoClusterServerIT {
   private static final List<String> WITHOUT_PEER_URL =

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Upgrades and rollbacks of servers with automatic membership, while a client writes to each. */
-@Tag("deployments")
+@Tag("faults")
 final class AutoClusterUpgradeIT {
   private static final int VOTERS = 3;
 

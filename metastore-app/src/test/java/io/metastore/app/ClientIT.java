@@ -108,7 +108,7 @@ final class ClientIT {
   }
 
   @Test
-  @Tag("distribution")
+  @Tag("packages")
   void theCommandsOfTheManualWork(@TempDir Path own) throws Exception {
     try (OurNode fresh = OurNode.start(own, "memory")) {
       String endpoint = "127.0.0.1:" + fresh.port();
@@ -310,7 +310,7 @@ final class ClientIT {
   }
 
   @Test
-  @Tag("distribution")
+  @Tag("packages")
   void theStartCacheWorksWhereTheArchiveIsUnpacked() throws Exception {
     assumeTrue(Runtime.version().feature() >= 25, "older runtimes have no start cache");
     store.put("/cached", "yes");

@@ -69,7 +69,7 @@ class DistributionIT {
 
   /** Java's files, the modules and RocksDB's library are then in a folder with an unusual name. */
   @Test
-  @Tag("distribution")
+  @Tag("packages")
   void itRunsFromAnotherFolderAndThroughALink() throws Exception {
     Path moved = folder.resolve("än other place");
     Command unpacked =
@@ -89,7 +89,7 @@ class DistributionIT {
 
   /** With {@code AOTMode=on}, a JVM that cannot use its cache does not start. */
   @Test
-  @Tag("distribution")
+  @Tag("packages")
   void theManualsCommandsStartWithTheCacheWhichNeedsTheTimesOfTheJars() throws Exception {
     assumeTrue(Runtime.version().feature() >= 25, "older runtimes have no start cache");
     Path place = Files.createDirectory(folder.resolve("a place"));

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * command and probes run unchanged, in a network namespace that has the node's address and etcd's
  * ports.
  */
-@Tag("chart")
+@Tag("operations")
 final class KubeadmManifestIT {
   private static final String ADDRESS = "192.0.2.1";
   private static final List<String> UNSHARE = List.of("unshare", "--map-root-user", "--net");

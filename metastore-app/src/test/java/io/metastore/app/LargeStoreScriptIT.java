@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests of {@code tests/benchmarks/large-store.sh} with a small store. */
-@Tag("benchmarks")
+@Tag("loads")
 final class LargeStoreScriptIT {
   private static final String SCRIPT =
       Path.of("../tests/benchmarks/large-store.sh").toAbsolutePath().toString();

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Migration from etcd and back under load, by the scripts of the manual. Meanwhile both servers and
  * the migration itself are killed.
  */
-@Tag("procedures")
+@Tag("loads")
 final class MigrationIT {
   private static final Path SCRIPTS = Path.of("../examples/migration").toAbsolutePath();
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Test of {@code tests/benchmarks/new-member.sh} with a small store. */
-@Tag("benchmarks")
+@Tag("loads")
 final class NewMemberScriptIT {
   @Test
   void eachRoundIsMeasured(@TempDir Path folder) throws Exception {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests of a member with TLS behind real proxies, with the configurations of docs/proxies.md. Only
  * the addresses and the folder differ. The one member stands for all three.
  */
-@Tag("proxies")
+@Tag("operations")
 final class ProxiesIT {
   /** The key {@code a} in Base64. */
   private static final String WATCH = "{\"create_request\":{\"key\":\"YQ==\"}}";

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests of {@code tests/benchmarks/replicas.sh} with one voter and one replica. */
-@Tag("benchmarks")
+@Tag("loads")
 final class ReplicasScriptIT {
   private static final String SCRIPT =
       Path.of("../tests/benchmarks/replicas.sh").toAbsolutePath().toString();

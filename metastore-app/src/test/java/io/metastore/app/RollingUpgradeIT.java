@@ -59,7 +59,7 @@ final class RollingUpgradeIT {
 
   @ParameterizedTest
   @CsvSource({"0.4.0, 5", "0.3.0, 5", "0.2.0, 4", "0.1.0, 3", "0.0.2, 2"})
-  @Tag("old-releases")
+  @Tag("compatibility")
   void clusterOfAnOlderReleaseRollsToo(String release, int version) throws Exception {
     upgradeFrom(release, version);
   }

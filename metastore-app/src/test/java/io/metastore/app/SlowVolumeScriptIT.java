@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Test of {@code tests/benchmarks/slow-volume.sh} with a small store. */
-@Tag("benchmarks")
+@Tag("loads")
 final class SlowVolumeScriptIT {
   @Test
   void everyLoadIsMeasuredAndTheMemberNoticesTheVolume(@TempDir Path folder) throws Exception {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Load on a server that has the memory of a small container. */
-@Tag("distribution")
+@Tag("packages")
 final class SmallContainerIT {
   private static final long MEMORY_BYTES = 512L << 20;
 

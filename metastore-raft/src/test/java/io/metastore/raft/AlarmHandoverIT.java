@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A deployment while the store refuses puts. */
-@Tag("deployments")
+@Tag("faults")
 @Timeout(300)
 final class AlarmHandoverIT {
   private static final long OPERATORS_ID = 1;

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clusters that look after their own members. */
-@Tag("deployments")
+@Tag("faults")
 @Timeout(300)
 final class AutoClusterIT {
   @TempDir private Path temp;

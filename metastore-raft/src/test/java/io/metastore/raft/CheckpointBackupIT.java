@@ -202,7 +202,7 @@ final class CheckpointBackupIT {
   }
 
   @Test
-  @Tag("deployments")
+  @Tag("faults")
   void embeddedInstancesWithoutDisksWaitForTheirArchiveAndBeginWithIt() throws Exception {
     try (Instances all = new Instances(temp)) {
       all.settings = AutoCluster.of("test", all.settings.addresses().subList(0, 3));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Only a finalization raises the cluster version. No recovery does. */
-@Tag("deployments")
+@Tag("faults")
 class FinalizationIT {
   private static final ClusterVersion OLD = ClusterVersion.V5;
   private static final int NEWEST = ClusterVersion.NEWEST.number();

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Instances keep their data, and make one cluster of them, through losses and restores. */
-@Tag("deployments")
+@Tag("faults")
 @Timeout(300)
 final class InstanceDataIT {
   private final ExecutorService threads = Executors.newCachedThreadPool();

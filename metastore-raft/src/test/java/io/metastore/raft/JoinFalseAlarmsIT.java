@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Gives all members of a fixed list a false reason to make room for another member. */
-@Tag("deployments")
+@Tag("faults")
 @Timeout(300)
 final class JoinFalseAlarmsIT {
   private static final List<String> NAMES = List.of("a", "b", "c");

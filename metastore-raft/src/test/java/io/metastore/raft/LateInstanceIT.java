@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Instance that misses the answer to its enrolment, and is removed before it asks again. */
-@Tag("deployments")
+@Tag("faults")
 final class LateInstanceIT {
   private static final long ID = 77;
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fixed-term leases while instances with automatic membership are replaced. */
-@Tag("deployments")
+@Tag("faults")
 @Timeout(300)
 final class LeaseHandoverIT {
   @Test

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Gives all instances at once a false reason to change the members, or to give up their data. */
-@Tag("deployments")
+@Tag("faults")
 @Timeout(300)
 final class MembershipFalseAlarmsIT {
   @TempDir private Path temp;

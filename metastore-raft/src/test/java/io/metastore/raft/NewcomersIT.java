@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** New instances that have an id but no data, when their cluster vanishes. */
-@Tag("deployments")
+@Tag("faults")
 @Timeout(300)
 final class NewcomersIT {
   private final ExecutorService threads = Executors.newCachedThreadPool();

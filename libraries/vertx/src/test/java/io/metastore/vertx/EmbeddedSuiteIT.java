@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Vert.x's suite on an embedded cluster of three members. */
-@Tag("vertx")
+@Tag("examples")
 final class EmbeddedSuiteIT extends VertxSuite {
   /** An election would fail the calls in flight, so a slow machine must not cause one. */
   private static final Duration ELECTION = Duration.ofSeconds(3);

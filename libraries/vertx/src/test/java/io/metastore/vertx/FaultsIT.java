@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that lose their lease, their connection or their store. */
-@Tag("vertx")
+@Tag("examples")
 @MetastoreTest
 final class FaultsIT {
   private static final Duration SHORT = Duration.ofSeconds(3);

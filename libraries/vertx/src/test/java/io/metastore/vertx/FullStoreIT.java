@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that starts while the store refuses puts. */
-@Tag("vertx")
+@Tag("examples")
 final class FullStoreIT {
   private static final int QUOTA_BYTES = 1 << 20;
 

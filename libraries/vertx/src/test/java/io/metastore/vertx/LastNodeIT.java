@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node whose store has lost its quorum. */
-@Tag("vertx")
+@Tag("examples")
 final class LastNodeIT {
   @Test
   void closesWithoutWaitingForTheTimeoutOfACall() {

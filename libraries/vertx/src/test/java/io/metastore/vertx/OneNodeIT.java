@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a node decides by itself: the order of its calls, and its local consumers. */
-@Tag("vertx")
+@Tag("examples")
 @MetastoreTest
 final class OneNodeIT {
   private static final int ROUNDS = 20;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node whose store is removed from a cluster with automatic membership, and joins again. */
-@Tag("vertx")
+@Tag("examples")
 final class RemovedInstanceIT {
   @Test
   void nodeKeepsItsConsumersAndSeesLaterChanges() {

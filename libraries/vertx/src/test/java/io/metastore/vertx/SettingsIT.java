@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The manager that Vert.x finds by itself, and its properties. */
-@Tag("vertx")
+@Tag("examples")
 final class SettingsIT {
   private static final String PREFIX = "vertx.metastore.";
 

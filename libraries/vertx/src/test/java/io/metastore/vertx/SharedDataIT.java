@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Names, values and sizes that Vert.x's suite does not try. */
-@Tag("vertx")
+@Tag("examples")
 @MetastoreTest
 final class SharedDataIT {
   private static final int TOO_LARGE = 3 << 20;

@@ -4,7 +4,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 
 /** Faults of members with Ratis' gRPC transport. A build has half of the families. */
-@Tag("grpc-faults")
+@Tag("faults")
 final class GrpcClusterFaultsIT extends ClusterFaults {
   GrpcClusterFaultsIT() {
     super("memory", true, "grpc");

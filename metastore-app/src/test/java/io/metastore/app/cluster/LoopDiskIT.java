@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests of the disk on which {@link PowerCutsIT} relies. */
-@Tag("power-cuts")
+@Tag("faults")
 final class LoopDiskIT {
   @TempDir private Path folder;
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Power cuts beneath the log and RocksDB together, in each {@link PowerPhase}. */
-@Tag("power-cuts")
+@Tag("faults")
 final class PowerCutsIT {
   /** Returns one cut at each point. The file systems take turns, so each phase has both. */
   static List<PowerCut> cuts() throws InterruptedException {

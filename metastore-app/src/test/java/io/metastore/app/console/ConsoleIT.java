@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Test of the console in Chromium. This class starts three members, and the scripts in {@code
  * src/test/console} use the console. {@code -Dmetastore.screenshots=FOLDER} saves each page.
  */
-@Tag("console")
+@Tag("operations")
 final class ConsoleIT {
   private static final Path SCRIPTS = Path.of("src/test/console");
   private static final Path CHROMIUM = Path.of("/usr/bin/chromium-headless-shell");

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands that the chart renders, run as processes under the names of their pods. */
-@Tag("chart")
+@Tag("operations")
 final class ChartMembersIT {
   @TempDir private Path folder;
 

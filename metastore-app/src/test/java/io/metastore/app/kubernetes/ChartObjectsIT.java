@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The Helm chart in a real API server, with the commands of the manual. No controller runs, so the
  * test sets the result of a job.
  */
-@Tag("chart")
+@Tag("operations")
 class ChartObjectsIT {
   private static final String CHART = "packaging/helm/metastore";
   private static final String JOB = "job/store-metastore-scale-down";

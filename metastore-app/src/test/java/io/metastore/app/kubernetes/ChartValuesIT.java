@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Values of the Helm chart: wrong ones are refused by name, and others arrive as typed. */
-@Tag("chart")
+@Tag("operations")
 class ChartValuesIT {
   private static final String CHART =
       Programs.CHECKOUT.resolve("packaging/helm/metastore").toString();

@@ -232,7 +232,7 @@ final class KubernetesIT {
   }
 
   @Test
-  @Tag("chart")
+  @Tag("operations")
   void apiServerRunsOnAReplicaAlone() throws Exception {
     Member replica = cluster.startReplica("replica");
     try (ApiServer api = startServer("alone", List.of(replica))) {

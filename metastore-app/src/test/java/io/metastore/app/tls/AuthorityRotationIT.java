@@ -29,7 +29,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * certificates for clients and for each other.
  */
 @Isolated // Its load takes both processors for as long as the test lasts.
-@Tag("procedures")
+@Tag("loads")
 final class AuthorityRotationIT {
   private static final Path SCRIPTS = Path.of("../examples/tls").toAbsolutePath();
   private static final Path OPENSSL = Path.of("/usr/bin/openssl");

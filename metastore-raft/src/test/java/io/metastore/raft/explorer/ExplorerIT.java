@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * JVM, because its members elect in milliseconds.
  */
 @Isolated
-@Tag("explorer")
+@Tag("faults")
 class ExplorerIT {
   /** True if the paths that only some schedules enter are required too. */
   private static final boolean ALL_PATHS = Boolean.getBoolean("metastore.explorer.all-paths");

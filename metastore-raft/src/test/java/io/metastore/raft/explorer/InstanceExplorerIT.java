@@ -11,7 +11,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs the {@link Explorer} with automatic membership. */
 @Isolated
-@Tag("deployments")
+@Tag("faults")
 class InstanceExplorerIT {
   private static final String SECONDS = "metastore.explorer.seconds";
   private static final String LANES = "metastore.explorer.lanes";

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The README's example in JVMs that have trouble with RocksDB's native library. */
-@Tag("platforms")
+@Tag("packages")
 final class NativeLibraryIT {
   @TempDir private static Path readme;
   @TempDir private Path folder;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The three instances of docs/vertx.md, run by its commands on free ports. */
-@Tag("vertx")
+@Tag("examples")
 final class VertxExampleIT {
   private static final Guide GUIDE = new Guide("docs/vertx.md");
   private static final Pattern GREETING = Pattern.compile("(?m)^(\\d+): hello from (\\w)$");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Defects in reads, and in the start and the end of a server. */
-@Tag("ratis")
+@Tag("faults")
 class ServerDefectsIT {
   @AutoClose private final Group group = new Group();
 

@@ -29,7 +29,7 @@ import org.springframework.util.FileSystemUtils;
  * A Spring Boot program with automatic membership, in processes that come and go. The property
  * {@code metastore.deployments} sets the number of rolling deployments.
  */
-@Tag("deployments")
+@Tag("faults")
 @EnabledOnOs(OS.LINUX)
 final class DeploymentsIT {
   private interface Step {

@@ -38,11 +38,17 @@ public final class Etcd implements AutoCloseable {
 
   /** Starts a server that listens for clients at a URL, with more flags. */
   public static Etcd start(Path folder, String client, String... more) throws IOException {
+    return startProgram(EXECUTABLE, folder, client, more);
+  }
+
+  /** Starts another executable than {@link #EXECUTABLE}, such as that of a newer release. */
+  public static Etcd startProgram(Path executable, Path folder, String client, String... more)
+      throws IOException {
     String peer = "http://127.0.0.1:" + FreePorts.next();
     ProcessBuilder builder =
         new ProcessBuilder()
             .command(
-                EXECUTABLE.toString(),
+                executable.toString(),
                 "--name=etcd",
                 "--data-dir=" + folder.resolve("etcd"),
                 "--listen-client-urls=" + client,

@@ -42,8 +42,8 @@ final class AuthDifferentialIT {
 
   @Test
   void everyAnswerAboutUsersIsEtcds() throws Exception {
-    Installed.require(Etcd.EXECUTABLE, "etcd-server");
-    try (Etcd etcd = Etcd.start(folder);
+    Installed.require(ReferenceEtcd.EXECUTABLE, "etcd-server");
+    try (Etcd etcd = ReferenceEtcd.start(folder);
         OurNode node = OurNode.start(folder, SEED % 2 == 0 ? "memory" : "rocksdb");
         AuthClient theirs = new AuthClient(etcd.port());
         AuthClient ours = new AuthClient(node.port())) {
@@ -53,9 +53,9 @@ final class AuthDifferentialIT {
 
   @Test
   void everyAnswerInJsonIsEtcds() throws Exception {
-    Installed.require(Etcd.EXECUTABLE, "etcd-server");
+    Installed.require(ReferenceEtcd.EXECUTABLE, "etcd-server");
     try (ClientLoop loop = new ClientLoop();
-        Etcd etcd = Etcd.start(folder);
+        Etcd etcd = ReferenceEtcd.start(folder);
         OurNode node = OurNode.start(folder, "memory");
         AuthClient theirs =
             new AuthClient(

@@ -105,15 +105,20 @@ final class CallNeeds {
    *
    * @param need requirement in MetaStore and etcd 3.7
    * @param before requirement in etcd 3.4.23
+   * @param between requirement in etcd 3.5.16
    */
-  record Row(MethodDescriptor<?, ?> method, Message request, Need need, Need before) {
+  record Row(MethodDescriptor<?, ?> method, Message request, Need need, Need before, Need between) {
     private static Row of(MethodDescriptor<?, ?> method, Message request, Need need) {
-      return new Row(method, request, need, need);
+      return new Row(method, request, need, need, need);
     }
 
-    /** Returns the call with another requirement in etcd 3.4.23. */
+    /** Returns the call with another requirement in etcd 3.4.23 and 3.5.16. */
     private Row formerly(Need before) {
-      return new Row(method, request, need, before);
+      return formerly(before, before);
+    }
+
+    private Row formerly(Need before, Need between) {
+      return new Row(method, request, need, before, between);
     }
   }
 
@@ -174,7 +179,7 @@ final class CallNeeds {
             .formerly(TOKEN_IF_ANY),
         Row.of(LeaseGrpc.getLeaseTimeToLiveMethod(), ttl, USER).formerly(NOTHING),
         Row.of(LeaseGrpc.getLeaseTimeToLiveMethod(), ttl.toBuilder().setKeys(true).build(), KEYS)
-            .formerly(NOTHING),
+            .formerly(NOTHING, KEYS),
         Row.of(
                 LeaseGrpc.getLeaseTimeToLiveMethod(),
                 LeaseTimeToLiveRequest.newBuilder().setID(99).build(),
@@ -235,19 +240,19 @@ final class CallNeeds {
         Row.of(MaintenanceGrpc.getMoveLeaderMethod(), MoveLeaderRequest.getDefaultInstance(), ADMIN)
             .formerly(NOTHING),
         Row.of(MaintenanceGrpc.getDowngradeMethod(), DowngradeRequest.getDefaultInstance(), ADMIN)
-            .formerly(ABSENT));
+            .formerly(ABSENT, NOTHING));
   }
 
   private static List<Row> users() {
     String none = "none";
     return List.of(
         Row.of(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance(), TOKEN_IF_ANY)
-            .formerly(ABSENT),
+            .formerly(ABSENT, ADMIN),
         Row.of(
                 AuthGrpc.getAuthenticateMethod(),
                 AuthenticateRequest.newBuilder().setName("root").setPassword("a").build(),
                 NOTHING)
-            .formerly(TOKEN_IF_ANY),
+            .formerly(TOKEN_IF_ANY, NOTHING),
         Row.of(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance(), ADMIN),
         Row.of(
             AuthGrpc.getUserGetMethod(),

@@ -15,8 +15,8 @@ final class CallNeedsIT {
   /** Test of the table itself: without another entry, a call has the same needs as in etcd. */
   @Test
   void callsOfEtcdNeedWhatTheTableSays(@TempDir Path folder) throws Exception {
-    Installed.require(Etcd.EXECUTABLE, "etcd-server");
-    try (Etcd etcd = Etcd.start(folder);
+    Installed.require(ReferenceEtcd.EXECUTABLE, "etcd-server");
+    try (Etcd etcd = ReferenceEtcd.start(folder);
         CallNeedsClient client = new CallNeedsClient(etcd.port())) {
       Stream<Executable> checks =
           CallNeeds.all().stream()
@@ -33,8 +33,9 @@ final class CallNeedsIT {
 
   /** Every etcd ends a forbidden Observe without an error. */
   private static CallNeeds.Need needInEtcd(CallNeeds.Row row) {
-    return KnownDifference.OLD_ETCD || row.method().getFullMethodName().endsWith("/Observe")
-        ? row.before()
-        : row.need();
+    if (KnownDifference.OLD_ETCD || row.method().getFullMethodName().endsWith("/Observe")) {
+      return row.before();
+    }
+    return KnownDifference.BEFORE_3_6 ? row.between() : row.need();
   }
 }

@@ -52,7 +52,7 @@ enum Canonical {
   }
 
   private static Answer.Refusal of(Message request, Answer.Refusal refusal) {
-    if (!(request instanceof TxnRequest txn) || !KnownDifference.OLD_ETCD) {
+    if (!(request instanceof TxnRequest txn) || !KnownDifference.BEFORE_3_6) {
       return refusal;
     }
     return TxnOperations.refusalDependsOnOrder(txn, refusal) ? TxnOperations.BY_ANY : refusal;

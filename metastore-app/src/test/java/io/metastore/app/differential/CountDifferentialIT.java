@@ -46,12 +46,12 @@ final class CountDifferentialIT {
   @Test
   @DisplayName("21: counts, orders, filters and limits after a compaction, a kill and a restore")
   void rangesOfALargeStoreAreThoseOfEtcd() throws Exception {
-    Installed.require(Etcd.EXECUTABLE, "etcd-server");
+    Installed.require(ReferenceEtcd.EXECUTABLE, "etcd-server");
     Path original = Files.createDirectory(folder.resolve("original"));
     Path restored = Files.createDirectory(folder.resolve("restored"));
     Path snapshot = folder.resolve("snapshot");
     try (ClientLoop loop = new ClientLoop();
-        Etcd etcd = Etcd.start(folder);
+        Etcd etcd = ReferenceEtcd.start(folder);
         Subject theirs = new Subject("etcd", etcd.port(), loop.group())) {
       int port;
       try (ServerProcess server = ServerProcess.start(original, "--storage=rocksdb");

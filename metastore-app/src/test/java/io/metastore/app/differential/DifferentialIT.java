@@ -74,7 +74,7 @@ final class DifferentialIT {
 
   @BeforeEach
   void etcdIsInstalled() {
-    Installed.require(Etcd.EXECUTABLE, "etcd-server");
+    Installed.require(ReferenceEtcd.EXECUTABLE, "etcd-server");
   }
 
   @Test
@@ -101,7 +101,7 @@ final class DifferentialIT {
     long start = System.nanoTime();
     Path lane = folder.resolve(engine);
     try (ClientLoop loop = new ClientLoop();
-        Etcd etcd = Etcd.start(lane);
+        Etcd etcd = ReferenceEtcd.start(lane);
         OurNode node = OurNode.start(lane, engine);
         Subject theirs = new Subject("etcd", etcd.port(), loop.group());
         Subject ours = new Subject("ours", node.port(), loop.group())) {
@@ -196,7 +196,7 @@ final class DifferentialIT {
   @Test
   void plantedFaultIsFoundAndItsProgramIsSmall() throws Exception {
     try (ClientLoop loop = new ClientLoop();
-        Etcd etcd = Etcd.start(folder);
+        Etcd etcd = ReferenceEtcd.start(folder);
         OurNode node = OurNode.start(folder, "memory");
         Subject theirs = new Subject("etcd", etcd.port(), loop.group());
         Subject ours = new Subject("ours", node.port(), loop.group())) {
@@ -222,7 +222,7 @@ final class DifferentialIT {
             .toList()
             .subList(0, 1);
     try (ClientLoop loop = new ClientLoop();
-        Etcd etcd = Etcd.start(folder);
+        Etcd etcd = ReferenceEtcd.start(folder);
         OurNode node = OurNode.start(folder, "memory");
         Subject theirs = new Subject("etcd", etcd.port(), loop.group());
         Subject ours = new Subject("ours", node.port(), loop.group())) {

@@ -40,7 +40,7 @@ final class GatewayChannel extends ManagedChannel {
   /**
    * Creates a channel, which connects for each call.
    *
-   * @param old true for Debian's etcd, whose gateway has {@link KnownDifference#HTTP}
+   * @param old true for etcd 3.4, whose gateway has {@link KnownDifference#HTTP}
    */
   GatewayChannel(int port, EventLoopGroup loop, boolean old) {
     this.port = port;

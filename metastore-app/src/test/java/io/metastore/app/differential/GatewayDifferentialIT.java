@@ -45,13 +45,13 @@ final class GatewayDifferentialIT {
 
   @BeforeEach
   void etcdIsInstalled() {
-    Installed.require(Etcd.EXECUTABLE, "etcd-server");
+    Installed.require(ReferenceEtcd.EXECUTABLE, "etcd-server");
   }
 
   @Test
   void everyAnswerIsEtcds() throws Exception {
     try (ClientLoop loop = new ClientLoop();
-        Etcd etcd = Etcd.start(folder);
+        Etcd etcd = ReferenceEtcd.start(folder);
         OurNode node = OurNode.start(folder, "memory");
         Subject theirs = new Subject("etcd", etcd.port(), loop.group());
         Subject ours = new Subject("ours", node.port(), loop.group());
@@ -99,7 +99,7 @@ final class GatewayDifferentialIT {
 
   @Test
   void aLeaderIsElectedAndReplacedAsWithEtcd() throws Exception {
-    try (Etcd etcd = Etcd.start(folder);
+    try (Etcd etcd = ReferenceEtcd.start(folder);
         OurNode node = OurNode.start(folder, "memory")) {
       Await.until("etcd serves", () -> isOpen(etcd.port()));
       CompletableFuture<List<String>> theirs =

@@ -1,15 +1,14 @@
 package io.metastore.app.differential;
 
-import io.metastore.testkit.Etcd;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Differences that the comparison ignores, each with its reason. Either etcd 3.4.23, which Debian
- * packages, differs from current etcd (docs/internals/etcd-behaviours.md), or the answer is not
- * deterministic.
+ * Differences that the comparison ignores, each with its reason. Either an etcd that Debian
+ * packages, 3.4.23 or 3.5.16, differs from current etcd (docs/internals/etcd-behaviours.md), or the
+ * answer is not deterministic.
  */
 enum KnownDifference {
   /** Ids of the cluster and the member, and the Raft term, which differ between clusters. */
@@ -26,10 +25,10 @@ enum KnownDifference {
   KEYS_ONLY_LEASE("masked: 3.4.23 tells the lease; since 3.7 the index answers, which has none"),
 
   /** Operation that refuses a transaction if several could. */
-  FIRST_REFUSAL("masked: 3.4.23 checks all puts before all ranges, since 3.5 each in its turn"),
+  FIRST_REFUSAL("masked: 3.4 and 3.5 check all puts before all ranges, 3.7 each in its turn"),
 
   /** Put in a transaction whose key and lease are both missing. */
-  KEY_OR_LEASE("3.4.23 may name the key where ours, like 3.7, names a lease that is missing"),
+  KEY_OR_LEASE("3.4 and 3.5 may name the key where ours, like 3.7, names a lease that is missing"),
 
   /** Transaction that deletes a key by a range without an end, and puts it with ignore_value. */
   FATAL_TXN("not sent: etcd dies of it; ours refuses it, see TxnRefusalsTest"),
@@ -102,12 +101,15 @@ enum KnownDifference {
   /** HTTP/1.1: health, version, and parts of the JSON gateway. */
   HTTP(
       "JSON is compared in GatewayDifferentialIT, except the form of errors and the HTTP status of a"
-          + " failed precondition, 412 up to 3.5 and 400 since; not sent: 3.4.23 has no livez and"
+          + " failed precondition, 412 in 3.4.23 and else 400; not sent: 3.4.23 has no livez and"
           + " readyz, no reason in health, no storage in version, no path for HashKV and for the"
           + " state of auth");
 
-  /** True if the comparison is with etcd 3.4, false for current etcd. */
+  /** True if the comparison is with etcd 3.4. */
   static final boolean OLD_ETCD = version().contains("etcd Version: 3.4.");
+
+  /** True if the comparison is with etcd 3.4 or 3.5. */
+  static final boolean BEFORE_3_6 = OLD_ETCD || version().contains("etcd Version: 3.5.");
 
   private final String treatment;
 
@@ -122,7 +124,9 @@ enum KnownDifference {
 
   private static String version() {
     try (InputStream out =
-        new ProcessBuilder(Etcd.EXECUTABLE.toString(), "--version").start().getInputStream()) {
+        new ProcessBuilder(ReferenceEtcd.EXECUTABLE.toString(), "--version")
+            .start()
+            .getInputStream()) {
       return new String(out.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

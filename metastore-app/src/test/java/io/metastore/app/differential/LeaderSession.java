@@ -100,7 +100,7 @@ final class LeaderSession {
               + shared
                   .strip()
                   // Current etcd puts a space after commas in some builds.
-                  .replace(", \"", ",\"")
+                  .replaceAll(", (?=[\"{])", ",")
                   .replaceAll("\"(cluster_id|member_id|raft_term)\":\"\\d+\",?", "")
                   .replaceAll(",\"details\":\\[]", ""));
       return body;

@@ -68,8 +68,8 @@ final class LockDifferentialIT {
   @Test
   @DisplayName("89: locks and elections answer as in etcd")
   void everyAnswerToAContenderIsEtcds() throws Exception {
-    Installed.require(Etcd.EXECUTABLE, "etcd-server");
-    try (Etcd etcd = Etcd.start(folder);
+    Installed.require(ReferenceEtcd.EXECUTABLE, "etcd-server");
+    try (Etcd etcd = ReferenceEtcd.start(folder);
         OurNode node = OurNode.start(folder, SEED % 2 == 0 ? "memory" : "rocksdb");
         Contender theirs = new Contender(etcd.port());
         Contender ours = new Contender(node.port())) {
@@ -79,9 +79,9 @@ final class LockDifferentialIT {
 
   @Test
   void everyAnswerInJsonIsEtcds() throws Exception {
-    Installed.require(Etcd.EXECUTABLE, "etcd-server");
+    Installed.require(ReferenceEtcd.EXECUTABLE, "etcd-server");
     try (ClientLoop loop = new ClientLoop();
-        Etcd etcd = Etcd.start(folder);
+        Etcd etcd = ReferenceEtcd.start(folder);
         OurNode node = OurNode.start(folder, "memory");
         Contender theirs =
             new Contender(new GatewayChannel(etcd.port(), loop.group(), KnownDifference.OLD_ETCD));

@@ -118,7 +118,7 @@ final class Run {
 
   /** {@link KnownDifference#KEY_OR_LEASE}. */
   private boolean lacksKeyAndLease(Sent sent) {
-    return KnownDifference.OLD_ETCD
+    return KnownDifference.BEFORE_3_6
         && canonical == Canonical.OF_BOTH_PRODUCTS
         && sent.request() instanceof TxnRequest txn
         && refuses(sent.etcd(), ErrorCode.KEY_NOT_FOUND)

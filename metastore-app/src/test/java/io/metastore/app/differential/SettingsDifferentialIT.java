@@ -9,7 +9,6 @@ import io.metastore.app.config.ConfigException;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.config.value.LogLevel;
 import io.metastore.raft.options.MaintenanceOptions;
-import io.metastore.testkit.Etcd;
 import io.metastore.testkit.Installed;
 import io.metastore.testkit.network.FreePorts;
 import io.metastore.testkit.storage.Seed;
@@ -36,19 +35,19 @@ import picocli.CommandLine.ParameterException;
  * -Dmetastore.etcd=PATH} names another etcd, and {@code -Dmetastore.setups=N} tries more.
  */
 final class SettingsDifferentialIT {
-  private static final Path ETCD = Etcd.EXECUTABLE;
+  private static final Path ETCD = ReferenceEtcd.EXECUTABLE;
   private static final int SET_UPS = Sizes.of("metastore.setups", 40, 80);
 
   /**
    * Difference that is meant. {@code docs/reference/compatibility.md} has them too.
    *
-   * @param release beginning of the versions of etcd that differ
+   * @param release pattern of the beginning of the versions of etcd that differ
    * @param typed pattern of {@code name=value} without quotes, for one setting of the set-up
    * @param difference pattern of the beginning of the difference, as the test reports it
    */
   private record Known(String release, String typed, String difference, String reason) {
     boolean explains(String version, SetUp setUp, String found) {
-      return version.startsWith(release)
+      return version.matches(release + ".*")
           && found.matches("(?s)(" + difference + ").*")
           && setUp.settings().entrySet().stream()
               .anyMatch(setting -> setting.toString().replaceAll("['\"]", "").matches(typed));
@@ -79,7 +78,7 @@ final class SettingsDifferentialIT {
                   + "|max-learners: 100, etcd 1000",
               "the nearest limit that is allowed is used, with a warning"),
           new Known(
-              "3.4",
+              "3.[45]",
               "(corrupt-check-time|feature-gates)=.+",
               "corrupt-check-time-interval: .*, etcd 0s|initial-corrupt-check: true",
               "the names of later releases count; this one passes over them"),

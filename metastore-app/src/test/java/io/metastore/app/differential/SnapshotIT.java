@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the same history.
  */
 final class SnapshotIT {
-  private static final Path ETCDCTL = Etcd.EXECUTABLE.resolveSibling("etcdctl");
+  private static final Path ETCDCTL = ReferenceEtcd.EXECUTABLE.resolveSibling("etcdctl");
   private static final int STEPS = 200;
   private static final long DEADLINE_SECONDS = 300;
   private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
@@ -191,11 +191,11 @@ final class SnapshotIT {
   @Test
   @DisplayName("85: etcd continues from our snapshot, and MetaStore from etcd's")
   void eachContinuesFromSnapshotsOfTheOther() throws Exception {
-    Installed.require(Etcd.EXECUTABLE, "etcd-server");
+    Installed.require(ReferenceEtcd.EXECUTABLE, "etcd-server");
     Installed.require(ETCDCTL, "etcd-client");
     long seed = Seed.of("SnapshotIT");
     try (ClientLoop loop = new ClientLoop();
-        Etcd etcd = Etcd.start(folder.resolve("original"));
+        Etcd etcd = ReferenceEtcd.start(folder.resolve("original"));
         OurNode node = OurNode.start(folder, "rocksdb");
         Subject theirs = new Subject("etcd", etcd.port(), loop.group());
         Subject ours = new Subject("ours", node.port(), loop.group())) {
@@ -234,7 +234,7 @@ final class SnapshotIT {
           "--name=etcd",
           "--initial-cluster=etcd=http://127.0.0.1:1",
           "--initial-advertise-peer-urls=http://127.0.0.1:1");
-      try (Etcd restored = Etcd.start(restoredFolder);
+      try (Etcd restored = ReferenceEtcd.start(restoredFolder);
           Subject again = new Subject("restored", restored.port(), loop.group())) {
         etcdctl(restored.port(), "--user=root:secret", "auth", "disable");
         assertEquals(role, etcdctl(restored.port(), "role", "get", "reader"));

@@ -18,6 +18,7 @@ import io.metastore.core.task.TaskScope;
 import io.metastore.core.task.Ticks;
 import io.metastore.core.watch.WatchHub;
 import io.metastore.core.watch.WatchHubOptions;
+import io.metastore.raft.lifecycle.Readiness;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.TuningOptions;
 import java.time.Duration;
@@ -66,7 +67,10 @@ final class ClientServices {
             System::nanoTime,
             options.metrics());
     replication.proposer().reviewWith(new DecisionReview(leaseExpirer));
-    tokens = new TokenTable(tuning.tokenTtl(), System::nanoTime, replication.catchUp()::lagNanos);
+    Readiness readiness = replication.readiness();
+    tokens =
+        new TokenTable(
+            tuning.tokenTtl(), System::nanoTime, () -> readiness.state().entryAgeNanos());
     var leases =
         new LeaseRenewer(consensus, leaseExpirer, replication.peers(), timer, options.metrics());
     var settings =
@@ -82,7 +86,7 @@ final class ClientServices {
             new ReplicatedStore.Parts(
                 views, consensus, watches, leases, readers.scans, maintenance, settings),
             readers.replies,
-            replication::isStalled);
+            () -> readiness.state().isStalled());
     auth = new AuthFacade(views, consensus, store, tokens);
   }
 

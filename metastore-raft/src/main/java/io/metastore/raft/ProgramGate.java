@@ -6,7 +6,8 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.core.task.Failures;
-import io.metastore.raft.lifecycle.LocalStore;
+import io.metastore.raft.lifecycle.Readiness;
+import io.metastore.raft.lifecycle.ReadinessState.Need;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
 import java.time.Duration;
@@ -15,7 +16,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -29,23 +29,11 @@ public final class ProgramGate {
   private static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
 
   private final RaftNode node;
-  private final PolledCondition readable;
-  private final PolledCondition followsLeader;
-  private final PolledCondition atPresent;
+  private final Readiness readiness;
 
   ProgramGate(RaftNode node) {
     this.node = node;
-    LocalStore store = node.replication.localStore();
-    readable = condition(node, store::isReadable);
-    followsLeader =
-        condition(node, () -> store.hasCaughtUp() && !node.replication.replicaLag().isCutOff());
-    atPresent = condition(node, store::isAtPresent);
-  }
-
-  private static PolledCondition condition(RaftNode node, BooleanSupplier possible) {
-
-    return new PolledCondition(
-        node.timer, () -> !node.views.isDistrusted() && possible.getAsBoolean());
+    this.readiness = node.replication.readiness();
   }
 
   /** Returns the gate of a member that {@link Node#start} has returned. */
@@ -68,12 +56,12 @@ public final class ProgramGate {
    */
   public <T> CompletableFuture<T> pass(
       boolean local, Duration timeout, Function<Duration, CompletableFuture<T>> call) {
-    return new Call<>(local ? readable : followsLeader, timeout, call).start();
+    return new Call<>(local ? Need.SERIALIZABLE_READ : Need.LEADER, timeout, call).start();
   }
 
   /** Waits until a watch from now on may begin. Cancelling the future ends the wait. */
   public CompletableFuture<Void> whenAtPresent() {
-    return new Call<>(atPresent, UNLIMITED, left -> CompletableFuture.allOf()).start();
+    return new Call<>(Need.WATCH_FROM_NOW, UNLIMITED, left -> CompletableFuture.allOf()).start();
   }
 
   /** Returns true if a part of the closed member may still write to its directory. */
@@ -155,17 +143,14 @@ public final class ProgramGate {
   }
 
   private final class Call<T> {
-    private final PolledCondition possible;
+    private final Need need;
     private final Duration timeout;
     private final Function<Duration, CompletableFuture<T>> action;
     private final long beganNanos = System.nanoTime();
     private final CompletableFuture<T> result = new CompletableFuture<>();
 
-    Call(
-        PolledCondition possible,
-        Duration timeout,
-        Function<Duration, CompletableFuture<T>> action) {
-      this.possible = possible;
+    Call(Need need, Duration timeout, Function<Duration, CompletableFuture<T>> action) {
+      this.need = need;
       this.timeout = timeout;
       this.action = action;
     }
@@ -178,7 +163,7 @@ public final class ProgramGate {
     private void attempt(Duration left) {
       if (restarts()) {
         end(restarting());
-      } else if (possible.holds()) {
+      } else if (readiness.allows(need)) {
         var unused =
             action
                 .apply(left)
@@ -216,7 +201,7 @@ public final class ProgramGate {
     }
 
     private void attemptLater() {
-      CompletableFuture<Void> wait = possible.await(timeLeft());
+      CompletableFuture<Void> wait = readiness.await(need, timeLeft());
       var unusedEnd = result.whenComplete((done, failure) -> wait.cancel(false));
       var unused =
           wait.handle((done, failure) -> failure == null)
@@ -233,8 +218,7 @@ public final class ProgramGate {
       if (node.lifecycle.isClosing()) {
         end(MetastoreException.of(ErrorCode.STOPPED));
       } else if (!becamePossible || !left.isPositive()) {
-        ErrorCode code =
-            node.replication.replicaLag().isCutOff() ? ErrorCode.NO_LEADER : ErrorCode.TIMEOUT;
+        ErrorCode code = readiness.state().isCutOff() ? ErrorCode.NO_LEADER : ErrorCode.TIMEOUT;
         end(new UnavailableException(code, code.text() + ": " + obstacle()));
       } else if (!result.isDone()) {
         attempt(left);

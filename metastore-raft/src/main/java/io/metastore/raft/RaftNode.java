@@ -260,22 +260,22 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
 
   @Override
   public Duration replicaLag() {
-    return replication.replicaLag().lag();
+    return replication.readiness().state().replicaLag();
   }
 
   @Override
   public boolean isFarBehind() {
-    return replication.replicaLag().isFarBehind();
+    return replication.readiness().state().isFarBehind();
   }
 
   @Override
   public boolean isCatchingUp() {
-    return replication.catchUp().isCatchingUp();
+    return !replication.readiness().state().isInStep();
   }
 
   @Override
   public boolean isStalled() {
-    return replication.isStalled();
+    return replication.readiness().state().isStalled();
   }
 
   @Override
@@ -371,7 +371,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
 
   @Override
   public CompletableFuture<Void> whenCurrent(Duration timeout) {
-    return replication.catchUp().await(timeout);
+    return replication.readiness().admitClient(timeout);
   }
 
   @Override

@@ -9,7 +9,6 @@ import io.metastore.api.storage.StorageException;
 import io.metastore.core.apply.PublishedStore;
 import io.metastore.core.consensus.Backlog;
 import io.metastore.core.consensus.Consensus;
-import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.PeerRequest;
@@ -25,10 +24,10 @@ import io.metastore.raft.archive.Archiver;
 import io.metastore.raft.autopilot.PilotedMember;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.disk.MemberDisks;
-import io.metastore.raft.lifecycle.CatchUpGate;
 import io.metastore.raft.lifecycle.LeaderHandover;
-import io.metastore.raft.lifecycle.LocalStore;
-import io.metastore.raft.lifecycle.ReplicaLag;
+import io.metastore.raft.lifecycle.Readiness;
+import io.metastore.raft.lifecycle.ReadinessState.Need;
+import io.metastore.raft.lifecycle.ReplicaGuard;
 import io.metastore.raft.lifecycle.Startup;
 import io.metastore.raft.log.ProposeStage;
 import io.metastore.raft.log.Proposer;
@@ -56,7 +55,6 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,12 +75,6 @@ final class Replication {
   /** Longest time that a closing member waits for running proposals and a new leader. */
   private static final Duration DRAIN_MAX = Duration.ofMillis(1500);
 
-  /** Limits the time by which a token can outlive its TTL on a member that lags. */
-  private static final int BARRIERS_PER_TOKEN_TTL = 60;
-
-  /** Limits the time until a member notices that it cannot serve. */
-  private static final Duration BARRIER_INTERVAL_MAX = Duration.ofSeconds(5);
-
   private final NodeOptions options;
   private final DataDirectory directory;
   private final LocalPeer localPeer;
@@ -97,11 +89,8 @@ final class Replication {
   private final Proposer proposer;
   private final ReadBarrier barrier;
   private final Consensus consensus;
-  private final ReadBarrier ownBarrier;
-  private final ReplicaLag replicaLag;
-  private final CatchUpGate catchUp;
+  private final Readiness readiness;
   private final Startup startup;
-  private final LocalStore localStore;
   private final Membership membership;
   private final @Nullable Archiver archiver;
   private final @Nullable StorageException damageAtStart;
@@ -141,26 +130,13 @@ final class Replication {
         new ReadBarrier(
             log, timer, Readers.WAITING_MAX, tuning.requestTimeout(), options.metrics());
     boolean replica = directory.identity().replica();
-    replicaLag = new ReplicaLag(replica, tuning, () -> log.status().hasLeader(), System::nanoTime);
-    consensus = replicaLag.guard(new Consensus(proposer, barrier, log::status, clock));
-    ownBarrier = new ReadBarrier(log, timer, 1, tuning.peerTimeout(), NodeMetrics.NONE);
-    Duration share =
-        Collections.min(
-            List.of(tuning.tokenTtl().dividedBy(BARRIERS_PER_TOKEN_TTL), BARRIER_INTERVAL_MAX));
-    Duration election = tuning.electionTimeout();
-    Duration interval = replica ? election : Collections.max(List.of(share, election));
-    catchUp =
-        new CatchUpGate(
-            ownBarrier,
-            views,
-            () -> log.status().hasLeader(),
-            timer,
-            interval,
-            election,
-            replicaLag);
-    localStore = new LocalStore(directory, tuning, catchUp, views, log);
-    var entries = new RatisLogReader(ratis);
-    startup = new Startup(options, directory.path(), catchUp, views, log, entries, ratis::isIntact);
+    readiness = new Readiness(options, log, views, barrier, timer, replica);
+    startup = new Startup(options, directory, readiness, views, ratis, log);
+    var guard = new ReplicaGuard(readiness, proposer, barrier);
+    consensus =
+        replica
+            ? new Consensus(guard, guard, log::status, clock)
+            : new Consensus(proposer, barrier, log::status, clock);
     ClusterLog cluster = new RatisMembership(ratis);
     membership =
         new Membership(options, directory.identity(), cluster, consensus, views, peers, timer);
@@ -229,12 +205,10 @@ final class Replication {
   /** Forks the tasks that are not on the way of a write. The log must be running. */
   void start(TaskScope scope) {
     scope.fork("log-mark", directory.logMark()::writeLoop);
-    scope.forkRetrying("catch-up-gate", catchUp::run);
+    scope.forkRetrying("readiness", readiness::run);
     scope.forkRetrying("startup", startup::run);
-    scope.fork("recovery", () -> localStore.recover(ratis));
-    scope.forkRetrying("first-founder", () -> localStore.lookForFounders(localPeer));
+    scope.forkRetrying("first-founder", () -> startup.lookForFounders(localPeer));
     membership.start(scope);
-    replicaLag.start(scope, options.member().name(), barrier);
     if (archiver != null) {
       archiver.start(scope);
     }
@@ -277,11 +251,6 @@ final class Replication {
     return new LogDemand(log, flusher, engine, archiver, disks, neededByRepair).retention();
   }
 
-  /** Records that the member needs a snapshot, so that its store is not current. */
-  void fellBehind() {
-    startup.fellBehind();
-  }
-
   /** Sends a request for a snapshot or its pieces. */
   CompletableFuture<PeerResponse> askForSnapshot(
       PeerAddress address, PeerRequest.Builder request, Duration timeout) {
@@ -298,8 +267,8 @@ final class Replication {
       try {
         long began = System.nanoTime();
         barrier.await(timeout).get(Math.max(0, deadline - began), TimeUnit.NANOSECONDS);
-        catchUp.passed(began);
-        if (!replicaLag.isFarBehind()) {
+        readiness.barrierPassed(began);
+        if (!readiness.state().isFarBehind()) {
           return true;
         }
       } catch (ExecutionException e) {
@@ -313,20 +282,12 @@ final class Replication {
     return false;
   }
 
-  /** See {@link Node#isStalled}. */
-  boolean isStalled() {
-    TuningOptions tuning = options.tuning();
-    Duration limit =
-        Collections.max(List.of(tuning.requestTimeout().dividedBy(2), tuning.leaderMissedWithin()));
-    return catchUp.isStalledFor(limit) || (replicaLag.isFarBehind() && log.status().hasLeader());
-  }
-
   /** See {@link Node#staysLearner}. */
   boolean staysLearner() {
     if (directory.identity().replica()
         || !log.status().learner()
         || options.cluster().entry().may(ClusterEntry.Right.PROMOTE_ITSELF)
-        || !catchUp.isCurrent()) {
+        || !readiness.state().meets(Need.AUTHORISATION)) {
       return false;
     }
     try (PublishedView view = views.acquire()) {
@@ -348,8 +309,8 @@ final class Replication {
     BooleanSupplier fit =
         () ->
             started.isDone()
-                && localStore.hasCaughtUp()
-                && !isStalled()
+                && readiness.state().isCurrent()
+                && !readiness.state().isStalled()
                 && disks.work()
                 && !views.isDistrusted();
     return new PilotedMember(
@@ -364,8 +325,7 @@ final class Replication {
   /** Closes the read barriers, and ends the waits that depend on them. */
   void closeBarriers() {
     startup.close();
-    catchUp.close();
-    ownBarrier.close();
+    readiness.close();
     barrier.close();
   }
 
@@ -406,16 +366,8 @@ final class Replication {
     return consensus;
   }
 
-  ReplicaLag replicaLag() {
-    return replicaLag;
-  }
-
-  LocalStore localStore() {
-    return localStore;
-  }
-
-  CatchUpGate catchUp() {
-    return catchUp;
+  Readiness readiness() {
+    return readiness;
   }
 
   Membership membership() {

@@ -164,7 +164,12 @@ final class StoreUpkeep {
     closing.add("snapshot", installer::discard);
     var followers = new StoreReplacement.Parts(engine, stateMachine, compactor, flusher);
     return new StoreReplacement(
-        installer, folders.current(), followers, scope, replica, replication::fellBehind);
+        installer,
+        folders.current(),
+        followers,
+        scope,
+        replica,
+        replication.readiness()::fellBehind);
   }
 
   /** Forks the tasks. The log must be running. */

@@ -37,7 +37,7 @@ public final class ClusterProbe {
   }
 
   /** Returns the greeting of the member at an address. Blocks. */
-  Greeting greet(String address, Duration timeout) throws IOException {
+  public Greeting greet(String address, Duration timeout) throws IOException {
     return greet(PeerAddress.anyMemberAt(address), timeout);
   }
 

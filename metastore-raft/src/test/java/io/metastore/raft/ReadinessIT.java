@@ -13,7 +13,7 @@ import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.message.MemberPromoteRequest;
-import io.metastore.raft.lifecycle.CatchUpGate;
+import io.metastore.raft.lifecycle.Readiness;
 import io.metastore.raft.lifecycle.Startup;
 import io.metastore.raft.ratis.peer.RatisIds;
 import java.nio.file.Files;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When the store of a member counts as current, and when the member is ready. */
-final class CatchUpGateIT {
+final class ReadinessIT {
   /** Far longer than a member waits for a leader before it considers its own store. */
   private static final Duration LEADER_MISSED = TestCluster.ELECTION.multipliedBy(5);
 
@@ -167,37 +167,27 @@ final class CatchUpGateIT {
   void theLagOfAMemberGrowsWhileItIsCutOffAndEndsWithTheNextBarrier() throws Exception {
     try (TestCluster cluster = ready()) {
       RaftNode cutOff = (RaftNode) cluster.node(cluster.follower());
-      CatchUpGate catchUp = cutOff.replication.catchUp();
+      Readiness readiness = cutOff.replication.readiness();
       cluster.isolate(cutOff);
-      TestCluster.until("a lag", () -> catchUp.lagNanos() > 0);
+      TestCluster.until("a lag", () -> readiness.state().entryAgeNanos() > 0);
       cluster.heal();
-      TestCluster.until("no lag", () -> catchUp.lagNanos() == 0);
+      TestCluster.until("no lag", () -> readiness.state().entryAgeNanos() == 0);
     }
   }
 
   @Test
-  void onlyAPromptBarrierEndsTheCatchingUp() throws Exception {
+  void aProgramsCallWaitsUntilTheStoreIsTrustedAgain() throws Exception {
     try (TestCluster cluster = TestCluster.start(temp, "memory", 1)) {
       RaftNode alone = (RaftNode) cluster.node("n1");
-      var running = alone.replication;
-      var gate =
-          new CatchUpGate(
-              running.consensus().readBarrier(),
-              alone.views,
-              () -> true,
-              alone.timer,
-              TIMEOUT,
-              Duration.ZERO,
-              running.replicaLag());
-      long began = System.nanoTime();
-      TestCluster.until("a slow barrier", () -> System.nanoTime() - began > 1_000_000_000);
-      gate.passed(began);
-      assertTrue(gate.isCurrent() && gate.isCatchingUp());
-      gate.passed(System.nanoTime() + TIMEOUT.toNanos());
-      gate.passed(began);
-      assertFalse(gate.isCatchingUp(), "a heavy load is no reason");
-      gate.fellBehind();
-      assertTrue(gate.isCatchingUp());
+      get(alone.ready());
+      alone.views.distrust(true);
+      CompletableFuture<Void> waiting = alone.programGate.whenAtPresent();
+      var read =
+          alone.programGate.pass(true, Duration.ofMillis(100), left -> CompletableFuture.allOf());
+      assertEquals(ErrorCode.TIMEOUT, refusal(read));
+      assertFalse(waiting.isDone());
+      alone.views.distrust(false);
+      get(waiting);
     }
   }
 }

@@ -8,10 +8,12 @@ import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
+import io.metastore.raft.join.PeerPoll;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.transport.IncomingConnection;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerAddress;
+import io.metastore.raft.transport.PeerAnswers;
 import io.metastore.raft.transport.RequestKind;
 import io.metastore.raft.transport.SerialConnection;
 import java.io.IOException;
@@ -19,9 +21,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -39,8 +39,11 @@ public final class AdmissionRounds {
 
   private static final Duration PAUSE = Duration.ofMillis(20);
   private static final Duration PAUSE_MAX = Duration.ofMillis(500);
-  private static final Duration LINE_INTERVAL = Duration.ofSeconds(3);
-  private static final Duration LINE_INTERVAL_MAX = Duration.ofMinutes(5);
+  private static final String WAITING_FOR =
+      "a quorum of the other members, because this member's data"
+          + " directory is new or an older copy. If that is true of most members, use"
+          + " --force-new-cluster on the member that has the latest data. To found a new"
+          + " cluster instead, stop all members and empty all directories";
 
   /**
    * Connections of a member that asks.
@@ -154,23 +157,18 @@ public final class AdmissionRounds {
       TaskScope.pause(ForkGuard.LISTENING.toNanos());
     }
     long begun = System.nanoTime();
-    Duration line = LINE_INTERVAL;
-    for (Duration pause = PAUSE; ; pause = twice(pause, PAUSE_MAX)) {
+    PeerPoll poll = new PeerPoll(identity.name(), WAITING_FOR);
+    for (Duration pause = PAUSE; ; pause = PeerPoll.twice(pause, PAUSE_MAX)) {
       wake.drainPermits();
-      Map<String, String> outcomes = new ConcurrentHashMap<>();
       // A silent member delays each round by this time, so the first rounds are short.
       long patience =
           Math.min(System.nanoTime() - begun, IncomingConnection.GREETING_MAX.toNanos());
-      round(outcomes, Duration.ofNanos(patience));
+      Map<String, String> outcomes = round(Duration.ofNanos(patience));
       if (incarnation.isAdmitted()) {
         addresses.clear();
         return;
       }
-      long waited = System.nanoTime() - begun;
-      if (waited >= line.toNanos()) {
-        report(waited, outcomes);
-        line = Duration.ofNanos(waited).plus(twice(line, LINE_INTERVAL_MAX));
-      }
+      poll.logIfDue(outcomes);
       // Two members that wait wake each other.
       TaskScope.pause(PAUSE.toNanos());
       if (wake.tryAcquire(pause.minus(PAUSE).toNanos(), TimeUnit.NANOSECONDS)) {
@@ -179,28 +177,16 @@ public final class AdmissionRounds {
     }
   }
 
-  private static Duration twice(Duration duration, Duration max) {
-    Duration doubled = duration.multipliedBy(2);
-    return doubled.compareTo(max) < 0 ? doubled : max;
-  }
-
-  /** Asks all members once, and admits this one if their answers allow it. */
-  private void round(Map<String, String> outcomes, Duration patience)
-      throws InterruptedException, IOException {
+  /** Asks all members once, and admits this one if the answers allow it. Returns them in words. */
+  private Map<String, String> round(Duration patience) throws InterruptedException, IOException {
     long number = incarnation.state().getIncarnation();
     LogStanding standing = log.standing();
     learn(standing);
     addresses.addAll(network.own().routes().found());
     Set<String> asked = Set.copyOf(addresses);
     Map<Long, Introduction> answers = new ConcurrentHashMap<>();
-    try (TaskScope scope = TaskScope.open(identity.name() + "/admission")) {
-      for (String address : asked) {
-        scope.fork(address, () -> outcomes.put(address, ask(address, patience, answers)));
-      }
-      scope.join();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("the other members were not asked", e.getCause());
-    }
+    String name = identity.name() + "/admission";
+    var outcomes = PeerAnswers.gather(name, asked, at -> ask(at, patience, answers)).answers();
     if (contacted
         || !AdmissionRules.ofVoters(standing, answers).values().stream()
             .allMatch(a -> a.getLog().getBlank())) {
@@ -211,7 +197,7 @@ public final class AdmissionRounds {
 
     Optional<AdmissionRules.Admitted> terms = rules.decide(own, answers);
     if (terms.isPresent() && terms.get().term() == 0 && !asked.containsAll(addresses)) {
-      return; // a replica may have named voters that show the cluster to be in use
+      return outcomes; // a replica may have named voters that show the cluster to be in use
     }
     if (terms.isPresent()) {
       log.follow(terms.get().term());
@@ -224,6 +210,7 @@ public final class AdmissionRounds {
     } else {
       rules.remedy(own, answers).filter(remedy -> !remedy.equals(advised)).ifPresent(this::advise);
     }
+    return outcomes;
   }
 
   private void advise(String remedy) {
@@ -263,17 +250,5 @@ public final class AdmissionRounds {
         .setState(IncarnationState.newBuilder().setAdmitted(true))
         .setLog(log.standingOf(connection))
         .build();
-  }
-
-  private void report(long waitedNanos, Map<String, String> outcomes) {
-    LogLine.info(LOG)
-        .addKeyValue("name", identity.name())
-        .addKeyValue("waited-s", TimeUnit.NANOSECONDS.toSeconds(waitedNanos))
-        .addKeyValue("answers", new TreeMap<>(outcomes))
-        .log(
-            "still waiting for a quorum of the other members, because this member's data"
-                + " directory is new or an older copy. If that is true of most members, use"
-                + " --force-new-cluster on the member that has the latest data. To found a new"
-                + " cluster instead, stop all members and empty all directories");
   }
 }

@@ -2,18 +2,17 @@ package io.metastore.raft.incarnation;
 
 import io.metastore.core.message.LogStanding;
 import io.metastore.core.message.MemberAddress;
-import io.metastore.core.task.TaskScope;
 import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.options.StartException;
+import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.PeerAddress;
-import io.metastore.raft.transport.SerialConnection;
+import io.metastore.raft.transport.PeerAnswers;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,21 +64,20 @@ final class HistoryCheck {
     if (own.getLeads() || own.getBlank()) {
       return false;
     }
-    Map<MemberAddress, OtherHistoryException> refusals = new ConcurrentHashMap<>();
-    try (TaskScope scope = TaskScope.open(identity.name() + "/history")) {
-      for (MemberAddress voter : Set.copyOf(own.getAddressesList())) {
-        if (voter.getMember() != identity.memberId()) {
-          scope.fork(
-              voter.getAddress(),
-              () -> ask(voter).ifPresent(refusal -> refusals.put(voter, refusal)));
-        }
-      }
-      scope.join();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("the voters were not asked", e.getCause());
-    }
-    return areMost(refusals.keySet(), own.getAddressesList())
-        && refusals.values().stream().anyMatch(OtherHistoryException::isLeader);
+    // The id is part of the key, because a voter may have moved to the address of another.
+    Map<String, MemberAddress> voters = new HashMap<>();
+    own.getAddressesList().stream()
+        .filter(voter -> voter.getMember() != identity.memberId())
+        .forEach(voter -> voters.put(voter.getMember() + "@" + voter.getAddress(), voter));
+    String name = identity.name() + "/history";
+    var failures =
+        PeerAnswers.gather(
+                name, voters.keySet(), key -> greet(Objects.requireNonNull(voters.get(key))))
+            .failures();
+    voters.keySet().removeIf(key -> !(failures.get(key) instanceof OtherHistoryException));
+    return areMost(voters.values(), own.getAddressesList())
+        && failures.values().stream()
+            .anyMatch(e -> e instanceof OtherHistoryException other && other.isLeader());
   }
 
   /** Returns true if some addresses belong to most voters. A voter that has moved has two. */
@@ -88,19 +86,8 @@ final class HistoryCheck {
         > all.stream().map(MemberAddress::getMember).distinct().count();
   }
 
-  private Optional<OtherHistoryException> ask(MemberAddress voter) {
-    try (SerialConnection connection =
-        new SerialConnection(
-            new PeerAddress(voter.getMember(), voter.getAddress()),
-            network.own().handshake(handshake),
-            network.timeout(),
-            network.timeout())) {
-      var unused = connection.peer();
-    } catch (OtherHistoryException refusal) {
-      return Optional.of(refusal);
-    } catch (IOException e) {
-      LOG.debug("no answer from {}", voter.getAddress(), e);
-    }
-    return Optional.empty();
+  private Greeting greet(MemberAddress voter) throws IOException {
+    return new ClusterProbe(network.own().handshake(handshake))
+        .greet(new PeerAddress(voter.getMember(), voter.getAddress()), network.timeout());
   }
 }

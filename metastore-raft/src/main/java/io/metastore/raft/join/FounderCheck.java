@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,9 +67,7 @@ public record FounderCheck(
       Map<String, PeerPoll.Question<RunningCluster>> questions = new HashMap<>();
       others().forEach(at -> questions.put(at, patience -> restoredCluster(at, patience)));
       String leader = "the leader of the restored cluster that other founders are in";
-      RunningCluster cluster =
-          new PeerPoll<RunningCluster>(founder.name(), leader, new CompletableFuture<>())
-              .firstAnswer(questions);
+      RunningCluster cluster = new PeerPoll(founder.name(), leader).firstAnswer(questions);
       if (cluster.has(founder.memberId())) {
         return new DataDirectory.Identity(
             cluster.id(), founder.memberId(), founder.name(), founder.storage(), Map.of(), false);

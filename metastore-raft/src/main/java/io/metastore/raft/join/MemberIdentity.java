@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 
 /** Reads, derives or looks up the identity of a starting member. Stateless. */
@@ -121,8 +120,7 @@ public final class MemberIdentity {
       throw new StartException(
           "initial-cluster-state", "existing", "initial-cluster names no other member to join");
     }
-    return new PeerPoll<Optional<DataDirectory.Identity>>(
-            options.member().name(), "a member of the cluster to join", new CompletableFuture<>())
+    return new PeerPoll(options.member().name(), "a member of the cluster to join")
         .firstAnswer(others)
         .orElseThrow(
             () ->

@@ -20,11 +20,10 @@ import org.slf4j.LoggerFactory;
  * slow machine only takes longer. Each member is asked on its own thread, so that a paused or
  * disconnected one does not delay the others.
  *
- * <p>A log line reports the wait after 3 s, and then at growing intervals.
- *
- * @param <T> type of the answer
+ * <p>A log line reports the wait after 3 s, and then at growing intervals. A caller that asks in
+ * rounds of its own gets that line from {@link #logIfDue}. For one thread.
  */
-public final class PeerPoll<T> {
+public final class PeerPoll {
   private static final Logger LOG = LoggerFactory.getLogger(PeerPoll.class);
 
   /** First timeout of an attempt. It doubles, because a cold JVM on a busy machine is slow. */
@@ -51,47 +50,61 @@ public final class PeerPoll<T> {
 
   private final String name;
   private final String waitingFor;
-  private final CompletableFuture<T> answer;
+  private final long begunNanos = System.nanoTime();
   // Results of the last attempts, by member.
   private final Map<String, String> failures = new ConcurrentHashMap<>();
+  // Only the caller's thread uses these two.
+  private Duration lineInterval = LINE_INTERVAL;
+  private long lineDueNanos = begunNanos + LINE_INTERVAL.toNanos();
 
   /**
    * Creates a poll.
    *
    * @param name name of the member that asks
    * @param waitingFor end of the log line that begins with "still waiting for"
-   * @param answer completed by the first answer. If something else completes it, the poll ends as
-   *     well
    */
-  public PeerPoll(String name, String waitingFor, CompletableFuture<T> answer) {
+  public PeerPoll(String name, String waitingFor) {
     this.name = name;
     this.waitingFor = waitingFor;
-    this.answer = answer;
   }
 
   /** Asks the members until there is an answer, and returns it. */
-  public T firstAnswer(Map<String, Question<T>> members) throws InterruptedException {
-    long begun = System.nanoTime();
+  public <T> T firstAnswer(Map<String, Question<T>> members) throws InterruptedException {
+    return firstAnswer(members, new CompletableFuture<>());
+  }
+
+  /** Completes a future with the first answer. Also ends if something else completes it. */
+  public <T> T firstAnswer(Map<String, Question<T>> members, CompletableFuture<T> answer)
+      throws InterruptedException {
     try (TaskScope scope = TaskScope.open(name + "/ask", answer::completeExceptionally)) {
       members.forEach(
           (member, question) -> {
             failures.put(member, "none");
-            scope.fork(member, () -> repeat(member, question));
+            scope.fork(member, () -> repeat(member, question, answer));
           });
-      Duration interval = LINE_INTERVAL;
-      while (!isAnsweredWithin(interval)) {
-        LogLine.info(LOG)
-            .addKeyValue("name", name)
-            .addKeyValue("waited-s", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun))
-            .addKeyValue("answers", new TreeMap<>(failures))
-            .log("still waiting for " + waitingFor);
-        interval = twice(interval, LINE_INTERVAL_MAX);
+      while (!isDoneWithin(answer, Duration.ofNanos(lineDueNanos - System.nanoTime()))) {
+        logIfDue(failures);
       }
     }
     return answer.join();
   }
 
-  private void repeat(String member, Question<T> question) throws InterruptedException {
+  /** Reports the wait and each member's last answer, if the next line is due. */
+  public void logIfDue(Map<String, String> answers) {
+    long now = System.nanoTime();
+    if (now - lineDueNanos >= 0) {
+      LogLine.info(LOG)
+          .addKeyValue("name", name)
+          .addKeyValue("waited-s", TimeUnit.NANOSECONDS.toSeconds(now - begunNanos))
+          .addKeyValue("answers", new TreeMap<>(answers))
+          .log("still waiting for " + waitingFor);
+      lineInterval = twice(lineInterval, LINE_INTERVAL_MAX);
+      lineDueNanos = now + lineInterval.toNanos();
+    }
+  }
+
+  private <T> void repeat(String member, Question<T> question, CompletableFuture<T> answer)
+      throws InterruptedException {
     Duration timeout = TIMEOUT;
     Duration pause = PAUSE;
     do {
@@ -104,7 +117,7 @@ public final class PeerPoll<T> {
       }
       timeout = twice(timeout, TIMEOUT_MAX);
       pause = twice(pause, PAUSE_MAX);
-    } while (!isAnsweredWithin(pause));
+    } while (!isDoneWithin(answer, pause));
   }
 
   /** Returns the message of the root cause. */
@@ -116,9 +129,10 @@ public final class PeerPoll<T> {
     return cause instanceof TimeoutException ? "timed out" : String.valueOf(cause.getMessage());
   }
 
-  private boolean isAnsweredWithin(Duration time) throws InterruptedException {
+  private static boolean isDoneWithin(CompletableFuture<?> answer, Duration time)
+      throws InterruptedException {
     try {
-      var unused = answer.get(time.toMillis(), TimeUnit.MILLISECONDS);
+      var unused = answer.get(time.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       return false;
     } catch (ExecutionException e) {
@@ -127,7 +141,8 @@ public final class PeerPoll<T> {
     return true;
   }
 
-  private static Duration twice(Duration duration, Duration max) {
+  /** Returns the next step of a back-off. */
+  public static Duration twice(Duration duration, Duration max) {
     Duration doubled = duration.multipliedBy(2);
     return doubled.compareTo(max) < 0 ? doubled : max;
   }

@@ -79,10 +79,7 @@ final class ConfigurationWaiter {
     // The member's own log answers as well: the members in the options may be down.
     questions.put(
         options.member().name(), timeout -> isAdded() ? Optional.of(false) : Optional.empty());
-    if (new PeerPoll<>(
-            options.member().name(),
-            "the leader to add this member",
-            new CompletableFuture<Boolean>())
+    if (new PeerPoll(options.member().name(), "the leader to add this member")
         .firstAnswer(questions)) {
       rejected();
     }
@@ -110,8 +107,8 @@ final class ConfigurationWaiter {
           .log("this member was removed, it stops when the others no longer need its vote");
       try {
         boolean unused =
-            new PeerPoll<>(options.member().name(), "the others to commit the removal", removed)
-                .firstAnswer(questions);
+            new PeerPoll(options.member().name(), "the others to commit the removal")
+                .firstAnswer(questions, removed);
       } catch (InterruptedException e) {
         if (!removed.isDone()) {
           LogLine.warn(LOG)

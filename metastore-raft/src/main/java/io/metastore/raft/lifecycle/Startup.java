@@ -224,12 +224,12 @@ public final class Startup implements AutoCloseable {
       // With this alarm no member can publish anything.
       return Alarms.isRaised(view.state().alarms(), AlarmType.CORRUPT)
           || MemberTable.find(view.view(), log.status().memberId())
-              .filter(this::isComplete)
+              .filter(this::matchesOptions)
               .isPresent();
     }
   }
 
-  private boolean isComplete(Member own) {
+  private boolean matchesOptions(Member own) {
     return own.getName().equals(options.member().name())
         && own.getClientURLsList()
             .equals(options.member().advertiseClientUrls().stream().map(URI::toString).toList())

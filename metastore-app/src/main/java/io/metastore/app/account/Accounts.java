@@ -2,7 +2,6 @@ package io.metastore.app.account;
 
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.app.config.SlowRequestLimits;
-import io.metastore.core.fair.Holdings;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
@@ -13,7 +12,6 @@ public final class Accounts {
   /** Part of the budget for which a member keeps one place in each sample. */
   private static final long BUDGET_BYTES_PER_ENTRY = 128 << 10;
 
-  private final Holdings requestBytes = new Holdings();
   private final Set<TrafficReports.WatchingCall> watching = ConcurrentHashMap.newKeySet();
   private final LongSupplier nanoClock;
   private final RecentCosts costs;
@@ -33,11 +31,6 @@ public final class Accounts {
     this.costs = new RecentCosts(Math.clamp(entries, 128, 1024), nanoClock.getAsLong());
     this.slowRequests = slowRequests;
     this.nanoClock = nanoClock;
-  }
-
-  /** Returns the memory that the requests of open calls hold. */
-  public Holdings requestBytes() {
-    return requestBytes;
   }
 
   /** Returns the open streams of watches. Each stream adds and removes itself. */

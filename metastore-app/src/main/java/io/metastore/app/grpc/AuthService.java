@@ -2,12 +2,10 @@ package io.metastore.app.grpc;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
-import io.grpc.Context;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerInterceptors;
-import io.grpc.ServerServiceDefinition;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.app.account.CallMeter;
 import io.metastore.app.auth.Logins;
 import io.metastore.app.auth.Passwords;
 import io.metastore.app.grpc.stub.AuthGrpc;
@@ -28,6 +26,8 @@ import io.metastore.core.message.AuthUserGrantRoleResponse;
 import io.metastore.core.message.AuthUserRevokeRoleResponse;
 import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.core.message.AuthenticateResponse;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -39,12 +39,14 @@ import java.util.function.BiConsumer;
  * <p>Thread-safe.
  */
 final class AuthService {
+  private final Methods methods;
   private final Logins logins;
   private final AuthStore auth;
   private final Passwords passwords;
   private volatile boolean stopping;
 
-  AuthService(Logins logins) {
+  AuthService(Methods methods, Logins logins) {
+    this.methods = methods;
     this.logins = logins;
     this.auth = logins.auth();
     this.passwords = logins.passwords();
@@ -59,8 +61,7 @@ final class AuthService {
   }
 
   private CompletableFuture<AuthenticateResponse> login(
-      AuthenticateRequest request, Duration timeout) {
-    Context call = Context.current();
+      CallMeter call, AuthenticateRequest request, Duration timeout) {
     Runnable requireWanted =
         () -> {
           if (stopping) {
@@ -69,62 +70,49 @@ final class AuthService {
                 ErrorCode.STOPPED, ErrorCode.STOPPED.text() + ": log in again");
           }
           // The passwords of clients that have left must not delay their next attempts.
-          if (call.isCancelled()) {
+          if (call.hasLeft()) {
             throw MetastoreException.of(ErrorCode.CANCELED);
           }
         };
-    return logins.login(request, ClientAddress.current(), requireWanted, timeout);
+    // A client without an address, for example on a Unix socket, is on this machine.
+    InetAddress address =
+        call.account().origin().connection() instanceof InetSocketAddress at
+                && at.getAddress() != null
+            ? at.getAddress()
+            : InetAddress.getLoopbackAddress();
+    return logins.login(request, address, requireWanted, timeout);
   }
 
-  /** Returns the service. */
-  ServerServiceDefinition definition(Methods methods) {
-    ServerServiceDefinition.Builder service =
-        ServerServiceDefinition.builder(AuthGrpc.SERVICE_NAME);
+  /** Adds the methods of the service. */
+  void addMethods() {
     // A client that needs a new token may still send the expired one.
     methods
         .unauthenticated()
-        .add(
-            service,
+        .addQueued(
             AuthGrpc.getAuthenticateMethod(),
-            (caller, request, timeout) -> login(request, timeout));
-    methods.add(
-        service, AuthGrpc.getAuthStatusMethod(), (caller, request, timeout) -> auth.status());
-    addQueries(service, methods);
-    addUsers(service, methods);
-    addRoles(service, methods);
+            call -> (caller, request, timeout) -> login(call.meter, request, timeout));
+    methods.add(AuthGrpc.getAuthStatusMethod(), (caller, request, timeout) -> auth.status());
+    addQueries();
+    addUsers();
+    addRoles();
+    add(AuthGrpc.getAuthEnableMethod(), AuthCommand.Builder::setEnable, AuthEnableResponse.class);
     add(
-        service,
-        methods,
-        AuthGrpc.getAuthEnableMethod(),
-        AuthCommand.Builder::setEnable,
-        AuthEnableResponse.class);
-    add(
-        service,
-        methods,
         AuthGrpc.getAuthDisableMethod(),
         AuthCommand.Builder::setDisable,
         AuthDisableResponse.class);
-    return ServerInterceptors.intercept(service.build(), new ClientAddress());
   }
 
-  private void addQueries(ServerServiceDefinition.Builder service, Methods methods) {
+  private void addQueries() {
     methods.add(
-        service,
-        AuthGrpc.getUserGetMethod(),
-        (caller, request, timeout) -> auth.userGet(caller, request));
+        AuthGrpc.getUserGetMethod(), (caller, request, timeout) -> auth.userGet(caller, request));
+    methods.add(AuthGrpc.getUserListMethod(), (caller, request, timeout) -> auth.userList(caller));
     methods.add(
-        service, AuthGrpc.getUserListMethod(), (caller, request, timeout) -> auth.userList(caller));
-    methods.add(
-        service,
-        AuthGrpc.getRoleGetMethod(),
-        (caller, request, timeout) -> auth.roleGet(caller, request));
-    methods.add(
-        service, AuthGrpc.getRoleListMethod(), (caller, request, timeout) -> auth.roleList(caller));
+        AuthGrpc.getRoleGetMethod(), (caller, request, timeout) -> auth.roleGet(caller, request));
+    methods.add(AuthGrpc.getRoleListMethod(), (caller, request, timeout) -> auth.roleList(caller));
   }
 
-  private void addUsers(ServerServiceDefinition.Builder service, Methods methods) {
+  private void addUsers() {
     methods.add(
-        service,
         AuthGrpc.getUserAddMethod(),
         (caller, request, timeout) ->
             withHash(request)
@@ -136,7 +124,6 @@ final class AuthService {
                             AuthUserAddResponse.class,
                             timeout)));
     methods.add(
-        service,
         AuthGrpc.getUserChangePasswordMethod(),
         (caller, request, timeout) ->
             withHash(request)
@@ -148,60 +135,40 @@ final class AuthService {
                             AuthUserChangePasswordResponse.class,
                             timeout)));
     add(
-        service,
-        methods,
         AuthGrpc.getUserDeleteMethod(),
         AuthCommand.Builder::setUserDelete,
         AuthUserDeleteResponse.class);
     add(
-        service,
-        methods,
         AuthGrpc.getUserGrantRoleMethod(),
         AuthCommand.Builder::setUserGrantRole,
         AuthUserGrantRoleResponse.class);
     add(
-        service,
-        methods,
         AuthGrpc.getUserRevokeRoleMethod(),
         AuthCommand.Builder::setUserRevokeRole,
         AuthUserRevokeRoleResponse.class);
   }
 
-  private void addRoles(ServerServiceDefinition.Builder service, Methods methods) {
+  private void addRoles() {
+    add(AuthGrpc.getRoleAddMethod(), AuthCommand.Builder::setRoleAdd, AuthRoleAddResponse.class);
     add(
-        service,
-        methods,
-        AuthGrpc.getRoleAddMethod(),
-        AuthCommand.Builder::setRoleAdd,
-        AuthRoleAddResponse.class);
-    add(
-        service,
-        methods,
         AuthGrpc.getRoleDeleteMethod(),
         AuthCommand.Builder::setRoleDelete,
         AuthRoleDeleteResponse.class);
     add(
-        service,
-        methods,
         AuthGrpc.getRoleGrantPermissionMethod(),
         AuthCommand.Builder::setRoleGrantPermission,
         AuthRoleGrantPermissionResponse.class);
     add(
-        service,
-        methods,
         AuthGrpc.getRoleRevokePermissionMethod(),
         AuthCommand.Builder::setRoleRevokePermission,
         AuthRoleRevokePermissionResponse.class);
   }
 
   private <Q extends MessageLite, R extends Message> void add(
-      ServerServiceDefinition.Builder service,
-      Methods methods,
       MethodDescriptor<Q, R> method,
       BiConsumer<AuthCommand.Builder, Q> set,
       Class<R> responseType) {
     methods.add(
-        service,
         method,
         (caller, request, timeout) -> {
           AuthCommand.Builder command = AuthCommand.newBuilder();

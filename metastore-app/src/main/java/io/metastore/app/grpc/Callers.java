@@ -13,7 +13,6 @@ import io.metastore.core.auth.AuthStore;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.auth.Permissions;
 import io.metastore.core.auth.Tokens;
-import io.metastore.core.fair.Ticket;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -77,11 +76,6 @@ record Callers(
     return authenticating && auth.state().enabled();
   }
 
-  /** Returns the store with the permissions of a caller. */
-  MetadataStore store(Identity caller, Ticket ticket) {
-    return store.as(caller, ticket);
-  }
-
   /**
    * Identifies the caller by the token of the call or, without one, by the certificate of its
    * client. The future fails if the token is invalid. While authentication is disabled, the caller
@@ -118,12 +112,6 @@ record Callers(
   /** Returns the account of a call's caller, who need not be identified yet. */
   Account account(ServerCall<?, ?> call, Metadata headers) {
     return Account.of(call.getAttributes(), headers, token(headers));
-  }
-
-  /** Returns a new meter for a call. */
-  CallMeter meter(ServerCall<?, ?> call, Metadata headers) {
-    String method = call.getMethodDescriptor().getFullMethodName();
-    return new CallMeter(accounts, account(call, headers), method);
   }
 
   private static @Nullable String token(Metadata headers) {

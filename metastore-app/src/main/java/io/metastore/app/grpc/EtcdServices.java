@@ -19,7 +19,7 @@ import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.grpc.stub.MirrorGrpc;
 import io.metastore.app.grpc.stub.UpgradeGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
-import io.metastore.app.http.UnsentReplies;
+import io.metastore.app.http.UnreadResponses;
 import io.metastore.app.metrics.CallMetrics;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.auth.Identity;
@@ -30,19 +30,20 @@ import io.metastore.core.member.ClusterStore;
 import io.metastore.core.member.Upgrades;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.DefragmentResponse;
-import io.metastore.core.message.LeaseKeepAliveRequest;
-import io.metastore.core.message.LeaseKeepAliveResponse;
 import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.message.MoveLeaderResponse;
 import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
 import io.metastore.core.task.ScopeTimer;
+import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.EtcdHash;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * gRPC services of a server. Thread-safe.
@@ -54,15 +55,9 @@ import java.util.function.BooleanSupplier;
 public final class EtcdServices implements AutoCloseable {
   private final Stores stores;
   private final Methods methods;
-  private final OpenStreams streams;
-  private final WatchMethod watch;
-  private final BidiMethod<LeaseKeepAliveRequest, LeaseKeepAliveResponse> keepAlive;
-  private final LockServices locks;
   private final AuthService auth;
   private final HealthStatusManager health = new HealthStatusManager();
   private final CallMemoryLimit open;
-  private final IncomingRequests incoming;
-  private final UntakenResponses untaken;
 
   /**
    * Stores that execute the calls.
@@ -102,32 +97,40 @@ public final class EtcdServices implements AutoCloseable {
     MemoryBudget memory = limits.memory();
     var callers = new Callers(stores, accounts);
     open = new CallMemoryLimit(memory, callers);
-    incoming = new IncomingRequests(memory.pool(MemoryShare.REQUESTS));
     Executor later =
         check -> {
           var unused = timer.delay(SlowReaders.CHECK_INTERVAL).thenRun(check);
         };
-    untaken =
-        new UntakenResponses(memory.pool(MemoryShare.UNTAKEN_RESPONSES), callers::account, later);
+    var resources =
+        new CallResources(
+            new IncomingRequests(
+                limits.requestBytesMax(),
+                memory.pool(MemoryShare.REQUESTS),
+                memory.pool(MemoryShare.MESSAGES)),
+            new UnreadResponses(memory.pool(MemoryShare.UNSENT_REPLIES), later),
+            new UnreadResponses(memory.pool(MemoryShare.UNTAKEN_RESPONSES), later),
+            StreamWindow.exemptions(memory.pool(MemoryShare.UNTAKEN_RESPONSES)),
+            new OpenStreams(leaderKnown, limits.electionTimeout()),
+            TaskScope.openIndependent("large-replies"));
     this.stores = stores;
-    this.methods =
+    methods =
         new Methods(
             callers,
             learner,
             leaderKnown,
-            ReceiveLimit.of(limits.requestBytesMax(), memory.pool(MemoryShare.MESSAGES)),
-            new Deliveries(memory.pool(MemoryShare.UNSENT_REPLIES), later),
+            resources,
             limits.requestTimeout(),
-            metrics);
-    streams = new OpenStreams(leaderKnown, limits.electionTimeout());
-    watch = new WatchMethod(methods.served(WatchGrpc.getWatchMethod()), streams);
-    keepAlive =
-        new BidiMethod<>(
-            methods.served(LeaseGrpc.getLeaseKeepAliveMethod()),
-            methods.stored(MetadataStore::leaseKeepAlive),
-            streams);
-    locks = new LockServices(methods, streams, timer);
-    auth = new AuthService(stores.logins());
+            metrics,
+            new LinkedHashMap<>());
+    auth = new AuthService(methods, stores.logins());
+    auth.addMethods();
+    new LockServices(methods, timer).addMethods();
+    new OverviewService(stores).addTo(methods);
+    addKeys();
+    addLeases();
+    addCluster();
+    addMaintenance();
+    addUpgrade();
   }
 
   /**
@@ -135,40 +138,26 @@ public final class EtcdServices implements AutoCloseable {
    * of the services, so that they can refuse a message with etcd's error text.
    */
   public static int messageBytesMax(int requestBytesMax) {
-    return ReceiveLimit.portBytesMax(requestBytesMax);
+    return IncomingRequests.portBytesMax(requestBytesMax);
   }
 
   /** Returns the limit for partly received requests, to be registered with the port. */
   public ServerStreamTracer.Factory incoming() {
-    return incoming;
+    return methods.resources().requests();
   }
 
   /** Returns the limit for unsent replies, which HTTP shares. */
-  public UnsentReplies unsentReplies() {
-    return methods.deliveries().unsent();
+  public UnreadResponses unsentReplies() {
+    return methods.resources().replies();
   }
 
   /** Returns the services, to be registered with the port. */
   public List<ServerServiceDefinition> definitions() {
-    List<ServerServiceDefinition> all = new ArrayList<>();
-    for (ServerServiceDefinition service :
-        List.of(
-            lease(),
-            cluster(),
-            auth.definition(methods),
-            locks.lock(),
-            new OverviewService(stores).definition(methods),
-            mirror(),
-            upgrade())) {
-      all.add(ServerInterceptors.intercept(service, open));
-    }
-    // Services with streams of large responses.
-    for (ServerServiceDefinition service :
-        List.of(kv(), watch(), maintenance(), locks.election())) {
-      all.add(ServerInterceptors.intercept(service, untaken, open));
-    }
-    all.add(ServerInterceptors.intercept(health.getHealthService().bindService(), open));
-    return all;
+    return Stream.concat(
+            methods.services().values().stream().map(ServerServiceDefinition.Builder::build),
+            Stream.of(health.getHealthService().bindService()))
+        .map(service -> ServerInterceptors.intercept(service, open))
+        .toList();
   }
 
   /** Sets the status of the health service. */
@@ -180,75 +169,64 @@ public final class EtcdServices implements AutoCloseable {
   public void stopServing() {
     health.enterTerminalState();
     auth.stop();
-    streams.stop();
+    methods.resources().streams().stop();
   }
 
   /** Tries to end the watches and renewals of clients that were asked to reconnect. */
   public void handOverStreams() {
-    streams.handOver();
+    methods.resources().streams().handOver();
   }
 
   /** Ends the background tasks of the services. */
   @Override
   public void close() {
-    streams.close();
-    methods.deliveries().close();
+    methods.resources().streams().close();
+    methods.resources().transfers().close();
   }
 
-  private ServerServiceDefinition kv() {
-    ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(KVGrpc.SERVICE_NAME);
-    methods.addListing(service, KVGrpc.getRangeMethod(), MetadataStore::openRange);
-    methods.addListing(service, KVGrpc.getPutMethod(), MetadataStore::openPut);
-    methods.addListing(service, KVGrpc.getDeleteRangeMethod(), MetadataStore::openDeleteRange);
-    methods.addListing(service, KVGrpc.getTxnMethod(), MetadataStore::openTxn);
-    methods.addStored(service, KVGrpc.getCompactMethod(), MetadataStore::compact);
-    service.addMethod(
-        RequestMarshaller.reading(KVGrpc.getRangeStreamMethod()),
-        KeyStreamSource.handler(methods.served(KVGrpc.getRangeStreamMethod()), streams));
-    return service.build();
+  private void addKeys() {
+    methods.addListing(KVGrpc.getRangeMethod(), MetadataStore::openRange);
+    methods.addListing(KVGrpc.getPutMethod(), MetadataStore::openPut);
+    methods.addListing(KVGrpc.getDeleteRangeMethod(), MetadataStore::openDeleteRange);
+    methods.addListing(KVGrpc.getTxnMethod(), MetadataStore::openTxn);
+    methods.addStored(KVGrpc.getCompactMethod(), MetadataStore::compact);
+    methods.addStream(
+        KVGrpc.getRangeStreamMethod(),
+        (caller, call, request) ->
+            new KeyStreamSource(call.store(caller).rangeStream(request, call.reader())),
+        message -> message.getRangeResponse().hasHeader());
+    methods.addCalls(WatchGrpc.getWatchMethod(), WatchMethod::new);
+    methods.addForAdmins(MirrorGrpc.getChangeMethod(), MetadataStore::mirror);
   }
 
-  private ServerServiceDefinition watch() {
-    return ServerServiceDefinition.builder(WatchGrpc.SERVICE_NAME)
-        .addMethod(RequestMarshaller.reading(WatchGrpc.getWatchMethod()), watch)
-        .build();
+  private void addLeases() {
+    methods.addStored(LeaseGrpc.getLeaseGrantMethod(), MetadataStore::leaseGrant);
+    methods.addStored(LeaseGrpc.getLeaseRevokeMethod(), MetadataStore::leaseRevoke);
+    methods.addStored(LeaseGrpc.getLeaseTimeToLiveMethod(), MetadataStore::leaseTimeToLive);
+    methods.addStored(LeaseGrpc.getLeaseLeasesMethod(), MetadataStore::leaseLeases);
+    var renew = methods.stored(MetadataStore::leaseKeepAlive);
+    AtomicInteger pending = new AtomicInteger();
+    methods.addCalls(
+        LeaseGrpc.getLeaseKeepAliveMethod(),
+        (served, call, headers) -> new BidiMethod<>(served, call, headers, renew, pending));
   }
 
-  private ServerServiceDefinition lease() {
-    ServerServiceDefinition.Builder service =
-        ServerServiceDefinition.builder(LeaseGrpc.SERVICE_NAME);
-    methods.addStored(service, LeaseGrpc.getLeaseGrantMethod(), MetadataStore::leaseGrant);
-    methods.addStored(service, LeaseGrpc.getLeaseRevokeMethod(), MetadataStore::leaseRevoke);
-    methods.addStored(
-        service, LeaseGrpc.getLeaseTimeToLiveMethod(), MetadataStore::leaseTimeToLive);
-    methods.addStored(service, LeaseGrpc.getLeaseLeasesMethod(), MetadataStore::leaseLeases);
-    service.addMethod(RequestMarshaller.reading(LeaseGrpc.getLeaseKeepAliveMethod()), keepAlive);
-    return service.build();
-  }
-
-  private ServerServiceDefinition cluster() {
-    ServerServiceDefinition.Builder service =
-        ServerServiceDefinition.builder(ClusterGrpc.SERVICE_NAME);
+  private void addCluster() {
     ClusterStore cluster = stores.cluster();
     methods.add(
-        service,
         ClusterGrpc.getMemberAddMethod(),
         change((caller, request, timeout) -> cluster.as(caller).memberAdd(request, timeout)));
     methods.add(
-        service,
         ClusterGrpc.getMemberRemoveMethod(),
         change((caller, request, timeout) -> cluster.as(caller).memberRemove(request, timeout)));
     methods.add(
-        service,
         ClusterGrpc.getMemberUpdateMethod(),
         change((caller, request, timeout) -> cluster.as(caller).memberUpdate(request, timeout)));
     methods.add(
-        service,
         ClusterGrpc.getMemberPromoteMethod(),
         change((caller, request, timeout) -> cluster.as(caller).memberPromote(request, timeout)));
     // The barrier precedes the check, as in etcd, so a client without a token can probe a member.
     methods.add(
-        service,
         ClusterGrpc.getMemberListMethod(),
         (caller, request, timeout) ->
             cluster
@@ -258,84 +236,57 @@ public final class EtcdServices implements AutoCloseable {
                       methods.callers().permissions(caller).requireUser();
                       return members;
                     }));
-    return service.build();
   }
 
-  private ServerServiceDefinition maintenance() {
-    ServerServiceDefinition.Builder service =
-        ServerServiceDefinition.builder(MaintenanceGrpc.SERVICE_NAME);
+  private void addMaintenance() {
     MetadataStore store = stores.store();
     Callers callers = methods.callers();
     methods
         .admittedAtOnce()
         .add(
-            service,
             MaintenanceGrpc.getStatusMethod(),
             callers.requiring(
                 Permissions::requireUser,
                 (caller, request, timeout) -> CompletableFuture.completedFuture(store.status())));
     methods.addQueued(
-        service,
         MaintenanceGrpc.getAlarmMethod(),
-        ticket ->
+        call ->
             (caller, request, timeout) -> {
               if (request.getAction() == AlarmRequest.AlarmAction.GET) {
                 callers.permissions(caller).requireUser();
               } else {
                 callers.permissions(caller).requireAdmin();
               }
-              return callers.store(caller, ticket).alarm(request, timeout);
+              return call.store(caller).alarm(request, timeout);
             });
-    methods.addForAdmins(service, MaintenanceGrpc.getHashMethod(), MetadataStore::hash);
+    methods.addForAdmins(MaintenanceGrpc.getHashMethod(), MetadataStore::hash);
     methods.addForAdmins(
-        service,
         MaintenanceGrpc.getHashKVMethod(),
         (own, request, timeout) -> own.hashKv(request, timeout).thenApply(EtcdHash::forClients));
-    methods.add(service, MaintenanceGrpc.getMoveLeaderMethod(), moveLeader());
-    methods.addForAdmins(service, MaintenanceGrpc.getDowngradeMethod(), MetadataStore::downgrade);
+    methods.add(MaintenanceGrpc.getMoveLeaderMethod(), moveLeader());
+    methods.addForAdmins(MaintenanceGrpc.getDowngradeMethod(), MetadataStore::downgrade);
     // etcd's response has no header either.
     methods.add(
-        service,
         MaintenanceGrpc.getDefragmentMethod(),
         admin(
             (caller, request, timeout) ->
                 store
                     .defragment(timeout)
                     .thenApply(done -> DefragmentResponse.getDefaultInstance())));
-    ServedMethod served = methods.served(MaintenanceGrpc.getSnapshotMethod());
-    service.addMethod(
-        RequestMarshaller.reading(MaintenanceGrpc.getSnapshotMethod()),
-        (call, headers) ->
-            new ServerStreamMethod<>(
-                    served,
-                    call,
-                    headers,
-                    (caller, ticket, request) -> snapshot(caller, request),
-                    SnapshotStream::isLast,
-                    streams)
-                .start());
-    return service.build();
+    methods.addStream(
+        MaintenanceGrpc.getSnapshotMethod(),
+        (caller, call, request) -> snapshot(caller, request),
+        SnapshotStream::isLast);
   }
 
-  private ServerServiceDefinition mirror() {
-    var service = ServerServiceDefinition.builder(MirrorGrpc.SERVICE_NAME);
-    methods.addForAdmins(service, MirrorGrpc.getChangeMethod(), MetadataStore::mirror);
-    return service.build();
-  }
-
-  private ServerServiceDefinition upgrade() {
-    ServerServiceDefinition.Builder service =
-        ServerServiceDefinition.builder(UpgradeGrpc.SERVICE_NAME);
+  private void addUpgrade() {
     Upgrades upgrades = stores.upgrades();
     methods.add(
-        service,
         UpgradeGrpc.getStatusMethod(),
         change((caller, request, timeout) -> upgrades.status(timeout)));
     methods.add(
-        service,
         UpgradeGrpc.getFinalizeUpgradeMethod(),
         change((caller, request, timeout) -> upgrades.finalizeUpgrade(timeout)));
-    return service.build();
   }
 
   private ServerStreamMethod.Source<SnapshotResponse> snapshot(

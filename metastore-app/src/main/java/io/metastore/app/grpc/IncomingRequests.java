@@ -1,46 +1,72 @@
 package io.metastore.app.grpc;
 
-import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.metastore.api.memory.MemoryPool;
 import io.metastore.core.fair.Flow;
 import io.metastore.core.fair.Holdings;
-import io.metastore.core.fair.Ticket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reserves the memory of requests that are partly received. The received part stays in memory until
- * the rest arrives, and a client can begin any number of requests. At the limit, a request is
- * refused when more of it arrives.
- *
- * <p>Thread-safe. gRPC reports the received bytes of a call to its tracer, on the event loop of the
- * connection.
+ * Limits for the size of one request, and for the memory of all. Each call counts its own in a
+ * {@link RequestMemory}. Thread-safe.
  */
 final class IncomingRequests extends ServerStreamTracer.Factory {
+  /** As large as the flow control window, which a client may fill in any case. */
+  private static final int ROOM_BYTES = 4 << 20;
 
-  private static final Context.Key<Incoming> INCOMING = Context.key("metastore-incoming");
+  /** Overhead of the encoding that is added to the operator's limit, as in etcd. */
+  private static final int OVERHEAD_BYTES = 512 * 1024;
 
-  private final MemoryPool pool;
-  private final Holdings holdings = new Holdings();
+  private final int bytesMax;
+  private final MemoryPool arriving;
+  private final MemoryPool messages;
+  private final Holdings arrivingHeld = new Holdings();
+  private final Holdings messagesHeld = new Holdings();
 
-  IncomingRequests(MemoryPool pool) {
-    this.pool = pool;
+  /**
+   * Creates the limits.
+   *
+   * @param arriving direct memory of the requests that are partly received
+   * @param messages heap of the complete ones
+   */
+  IncomingRequests(int requestBytesMax, MemoryPool arriving, MemoryPool messages) {
+    this.bytesMax = requestBytesMax + OVERHEAD_BYTES;
+    this.arriving = arriving;
+    this.messages = messages;
   }
 
-  /** Sets the action that ends the call that is being started on the current thread. */
-  static void receivedBy(Runnable refusal, Flow flow) {
-    Incoming incoming = INCOMING.get();
-    if (incoming != null) {
-      incoming.refusal = refusal;
-      incoming.chargeTo(flow);
-    }
+  /** Returns the size above which grpc-java refuses a request unread, with a text of its own. */
+  static int portBytesMax(int requestBytesMax) {
+    return requestBytesMax + OVERHEAD_BYTES + ROOM_BYTES;
+  }
+
+  /** Returns grpc-go's status if a request is too long, which etcd's clients know; or null. */
+  @Nullable Status checkSize(int messageBytes) {
+    return messageBytes <= bytesMax
+        ? null
+        : Status.RESOURCE_EXHAUSTED.withDescription(
+            "grpc: received message larger than max (" + messageBytes + " vs. " + bytesMax + ")");
   }
 
   @Override
   public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-    return new Incoming();
+    return new RequestMemory(arriving, arrivingHeld, messages, messagesHeld);
+  }
+
+  /**
+   * Returns the memory of the call that is starting on this thread. A call over HTTP has no tracer.
+   *
+   * @param refusal ends the call
+   */
+  RequestMemory open(Flow flow, Runnable refusal) {
+    RequestMemory memory = RequestMemory.TRACER.get();
+    if (memory == null || memory.hasCall()) {
+      memory = new RequestMemory(arriving, arrivingHeld, messages, messagesHeld);
+    }
+    memory.belongTo(flow, refusal);
+    return memory;
   }
 
   /** Makes gRPC free the received part of a request at once. ExpectedRefusals has this name. */
@@ -49,46 +75,6 @@ final class IncomingRequests extends ServerStreamTracer.Factory {
 
     DiscardedRequest() {
       super("too many large requests are arriving", null, false, false);
-    }
-  }
-
-  private final class Incoming extends ServerStreamTracer {
-    // All fields belong to the event loop.
-    private long bytes;
-    private RequestMemory memory = new RequestMemory(pool, holdings, Ticket.MEMBER.flow());
-    private @Nullable Runnable refusal;
-
-    void chargeTo(Flow flow) {
-      memory = new RequestMemory(pool, holdings, flow);
-    }
-
-    @Override
-    public Context filterContext(Context context) {
-      return context.withValue(INCOMING, this);
-    }
-
-    @Override
-    public void inboundWireSize(long more) {
-      bytes += more;
-      if (refusal == null) {
-        memory.resize(bytes);
-      } else if (!memory.tryChange(pool.reservationBytesMax(), held -> held.tryResize(bytes))) {
-        refusal.run();
-        // gRPC would go on collecting the request until the refusal has left through the socket.
-        throw new DiscardedRequest();
-      }
-    }
-
-    /** The request is complete. The store limits complete requests. */
-    @Override
-    public void inboundMessageRead(int number, long wireBytes, long uncompressedBytes) {
-      bytes = 0;
-      memory.resize(0);
-    }
-
-    @Override
-    public void streamClosed(Status status) {
-      memory.close();
     }
   }
 }

@@ -2,7 +2,6 @@ package io.metastore.app.grpc;
 
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerServiceDefinition;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.grpc.stub.ElectionGrpc;
@@ -28,58 +27,39 @@ import java.util.function.BooleanSupplier;
 final class LockServices {
   private final Methods methods;
   private final ScopeTimer timer;
-  private final OpenStreams streams;
 
   /** Creates the services. */
-  LockServices(Methods methods, OpenStreams streams, ScopeTimer timer) {
+  LockServices(Methods methods, ScopeTimer timer) {
     this.methods = methods;
     this.timer = timer;
-    this.streams = streams;
   }
 
-  /** Returns the Lock service. To be called once. */
-  ServerServiceDefinition lock() {
-    ServerServiceDefinition.Builder service =
-        ServerServiceDefinition.builder(LockGrpc.SERVICE_NAME);
+  /** Adds the methods of both services. */
+  void addMethods() {
     addWaiting(
-        service,
         LockGrpc.getLockMethod(),
         (store, request) -> new OneResponse<>(locks(store).lock(request)));
     methods.addStored(
-        service,
         LockGrpc.getUnlockMethod(),
         (store, request, timeout) -> textOnly(new Locks(store, timer, timeout).unlock(request)));
-    return service.build();
-  }
-
-  /** Returns the Election service. To be called once. */
-  ServerServiceDefinition election() {
-    ServerServiceDefinition.Builder service =
-        ServerServiceDefinition.builder(ElectionGrpc.SERVICE_NAME);
     addWaiting(
-        service,
         ElectionGrpc.getCampaignMethod(),
         (store, request) -> new OneResponse<>(elections(store).campaign(request)));
     addWaiting(
-        service,
         ElectionGrpc.getObserveMethod(),
         (store, request) -> new Observed(elections(store).observe(request)));
     methods.addStored(
-        service,
         ElectionGrpc.getProclaimMethod(),
         (store, request, timeout) ->
             textOnly(new Elections(store, timer, timeout).proclaim(request)));
     methods.addStored(
-        service,
         ElectionGrpc.getLeaderMethod(),
         (store, request, timeout) ->
             textOnly(new Elections(store, timer, timeout).leader(request)));
     methods.addStored(
-        service,
         ElectionGrpc.getResignMethod(),
         (store, request, timeout) ->
             textOnly(new Elections(store, timer, timeout).resign(request)));
-    return service.build();
   }
 
   private Locks locks(MetadataStore store) {
@@ -91,18 +71,13 @@ final class LockServices {
   }
 
   private <Q extends MessageLite, R extends MessageLite> void addWaiting(
-      ServerServiceDefinition.Builder service,
       MethodDescriptor<Q, R> method,
       BiFunction<MetadataStore, Q, ServerStreamMethod.Source<R>> opener) {
     boolean single = method.getType().serverSendsOneMessage();
-    ServedMethod served = methods.served(method);
-    ServerStreamMethod.Opener<Q, R> source =
-        (caller, ticket, request) -> opener.apply(methods.callers().store(caller, ticket), request);
-    service.addMethod(
-        RequestMarshaller.reading(method),
-        (call, headers) ->
-            new ServerStreamMethod<>(served, call, headers, source, any -> single, streams)
-                .start());
+    methods.addStream(
+        method,
+        (caller, call, request) -> opener.apply(call.store(caller), request),
+        any -> single);
   }
 
   private static <R> CompletableFuture<R> textOnly(CompletableFuture<R> response) {

@@ -2,40 +2,42 @@ package io.metastore.app.grpc;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.metastore.app.metrics.CallMetrics;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.auth.Permissions;
-import io.metastore.core.fair.Ticket;
 import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.reply.ReplyReader;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
- * Factory of served methods. Thread-safe.
+ * Table of the served methods. One thread adds them all, before the first call.
  *
  * @param callers identifies the clients
  * @param learner true while this member is a learner
  * @param leaderKnown true while the cluster has a leader
- * @param limit limits of one request and of all together
- * @param deliveries sends the responses of all unary methods
+ * @param resources memory and threads of all calls
  * @param requestTimeout longest time for the response to a request, unless its client sets a
  *     shorter one
  * @param metrics counters of all methods
+ * @param services the added methods, by the name of their service
  */
 record Methods(
     Callers callers,
     BooleanSupplier learner,
     BooleanSupplier leaderKnown,
-    ReceiveLimit limit,
-    Deliveries deliveries,
+    CallResources resources,
     Duration requestTimeout,
-    CallMetrics metrics) {
+    CallMetrics metrics,
+    Map<String, ServerServiceDefinition.Builder> services) {
 
   /** Work of a method in the store, which checks the caller's permissions. */
   @FunctionalInterface
@@ -52,109 +54,109 @@ record Methods(
         MetadataStore store, Q request, Duration timeout, ReplyReader reader);
   }
 
-  /** Returns a factory of methods that need no authentication. */
+  /** Maker of a method's calls. */
+  @FunctionalInterface
+  interface CallFactory<Q extends MessageLite, R extends MessageLite> {
+    ServedCall<Q, R> create(ServedMethod method, ServerCall<Q, R> call, Metadata headers);
+  }
+
+  /** Returns this table for methods that need no authentication. */
   Methods unauthenticated() {
     return new Methods(
         callers.unauthenticated(),
         learner,
         leaderKnown,
-        limit,
-        deliveries,
+        resources,
         requestTimeout,
-        metrics);
+        metrics,
+        services);
   }
 
-  /** Returns a factory of methods that answer while the store is not current. */
+  /** Returns this table for methods that answer while the store is not current. */
   Methods admittedAtOnce() {
     return new Methods(
-        callers.admittedAtOnce(), learner, leaderKnown, limit, deliveries, requestTimeout, metrics);
-  }
-
-  /** Returns the common part of a method. To be called once for each method. */
-  ServedMethod served(MethodDescriptor<?, ?> method) {
-    return new ServedMethod(
-        method.getFullMethodName(),
-        callers,
+        callers.admittedAtOnce(),
         learner,
         leaderKnown,
-        limit,
+        resources,
         requestTimeout,
-        metrics.method(method));
+        metrics,
+        services);
   }
 
   /** Adds a unary method that the store executes. */
   <Q extends MessageLite, R extends Message> void addStored(
-      ServerServiceDefinition.Builder service,
-      MethodDescriptor<Q, R> method,
-      StoreAction<Q, R> action) {
-    addQueued(service, method, stored(action));
+      MethodDescriptor<Q, R> method, StoreAction<Q, R> action) {
+    addQueued(method, stored(action));
   }
 
-  /**
-   * Returns, for a call's ticket, an action that the store executes with the caller's permissions.
-   */
-  <Q, R> Function<Ticket, UnaryMethod.Action<Q, R>> stored(StoreAction<Q, R> action) {
-    return ticket ->
-        (caller, request, timeout) -> action.start(callers.store(caller, ticket), request, timeout);
+  /** Returns, for a call, an action that the store executes with the caller's permissions. */
+  <Q, R> Function<ServedCall<?, ?>, UnaryMethod.Action<Q, R>> stored(StoreAction<Q, R> action) {
+    return call -> (caller, request, timeout) -> action.start(call.store(caller), request, timeout);
   }
 
   /** Adds a unary method that the store executes, and whose response may be large. */
   <Q extends MessageLite, R extends Message> void addListing(
-      ServerServiceDefinition.Builder service,
-      MethodDescriptor<Q, R> method,
-      ListingAction<Q, R> action) {
+      MethodDescriptor<Q, R> method, ListingAction<Q, R> action) {
     addOpen(
-        service,
         method,
-        (ticket, reader) ->
+        call ->
             (caller, request, timeout) ->
-                action.start(callers.store(caller, ticket), request, timeout, reader));
+                action.start(call.store(caller), request, timeout, call.reader()));
   }
 
   /** Adds a unary method that the store executes for administrators. */
   <Q extends MessageLite, R extends Message> void addForAdmins(
-      ServerServiceDefinition.Builder service,
-      MethodDescriptor<Q, R> method,
-      StoreAction<Q, R> action) {
+      MethodDescriptor<Q, R> method, StoreAction<Q, R> action) {
     addQueued(
-        service,
-        method,
-        stored(action).andThen(own -> callers.requiring(Permissions::requireAdmin, own)));
+        method, stored(action).andThen(own -> callers.requiring(Permissions::requireAdmin, own)));
   }
 
   /** Adds a unary method. */
   <Q extends MessageLite, R extends Message> void add(
-      ServerServiceDefinition.Builder service,
-      MethodDescriptor<Q, R> method,
-      UnaryMethod.Action<Q, R> action) {
-    addQueued(service, method, ticket -> action);
+      MethodDescriptor<Q, R> method, UnaryMethod.Action<Q, R> action) {
+    addQueued(method, call -> action);
   }
 
-  /** Adds a unary method whose work needs the ticket of its call. */
+  /** Adds a unary method whose work needs its call, usually for the ticket. */
   <Q extends MessageLite, R extends Message> void addQueued(
-      ServerServiceDefinition.Builder service,
-      MethodDescriptor<Q, R> method,
-      Function<Ticket, UnaryMethod.Action<Q, R>> action) {
+      MethodDescriptor<Q, R> method, Function<ServedCall<?, ?>, UnaryMethod.Action<Q, R>> action) {
     // Such work holds no reply, and the audit log needs its outcome.
     addOpen(
-        service,
         method,
-        (ticket, reader) ->
+        call ->
             (caller, request, timeout) ->
                 new CallAudit.Uncancellable<>(
                     action
-                        .apply(ticket)
+                        .apply(call)
                         .start(caller, request, timeout)
                         .thenApply(OpenResponse::of)));
   }
 
+  /** Adds a method whose calls are a {@link ServerStreamMethod}. */
+  <Q extends MessageLite, R extends MessageLite> void addStream(
+      MethodDescriptor<Q, R> method, ServerStreamMethod.Opener<Q, R> opener, Predicate<R> last) {
+    addCalls(
+        method,
+        (served, call, headers) -> new ServerStreamMethod<>(served, call, headers, opener, last));
+  }
+
   private <Q extends MessageLite, R extends Message> void addOpen(
-      ServerServiceDefinition.Builder service,
       MethodDescriptor<Q, R> method,
-      BiFunction<Ticket, Recipient, UnaryMethod.Action<Q, OpenResponse<R>>> actions) {
-    ServedMethod served = served(method);
-    service.addMethod(
-        FramedResponse.writing(RequestMarshaller.reading(method)),
-        (call, headers) -> new UnaryMethod<>(served, call, headers, deliveries, actions).start());
+      Function<ServedCall<?, ?>, UnaryMethod.Action<Q, OpenResponse<R>>> actions) {
+    addCalls(
+        FramedResponse.writing(method),
+        (served, call, headers) -> new UnaryMethod<>(served, call, headers, actions));
+  }
+
+  /** Adds a method of any kind. */
+  <Q extends MessageLite, R extends MessageLite> void addCalls(
+      MethodDescriptor<Q, R> method, CallFactory<Q, R> calls) {
+    var served = new ServedMethod(method.getFullMethodName(), this, metrics.method(method));
+    services
+        .computeIfAbsent(method.getServiceName(), ServerServiceDefinition::builder)
+        .addMethod(
+            RequestMarshaller.reading(method),
+            (call, headers) -> calls.create(served, call, headers).start());
   }
 }

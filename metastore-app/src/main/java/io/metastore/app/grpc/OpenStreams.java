@@ -20,7 +20,7 @@ final class OpenStreams implements AutoCloseable {
   /** Stream of any method. Compared by identity. */
   interface Stream {
     /** Ends the stream, unless it has ended already. */
-    void end(ErrorCode reason);
+    void stop(ErrorCode reason);
 
     /** Returns false if a server that stops lets the stream finish, like a unary call. */
     default boolean endsAtStop() {
@@ -48,7 +48,7 @@ final class OpenStreams implements AutoCloseable {
       missed.put(stream, 0);
     }
     if (stopping && stream.endsAtStop()) {
-      stream.end(ErrorCode.STOPPED);
+      stream.stop(ErrorCode.STOPPED);
       return false;
     }
     return true;
@@ -66,7 +66,7 @@ final class OpenStreams implements AutoCloseable {
   /** Ends the streams, including those that start later, with the status of a stopped server. */
   void stop() {
     stopping = true;
-    open.stream().filter(Stream::endsAtStop).forEach(stream -> stream.end(ErrorCode.STOPPED));
+    open.stream().filter(Stream::endsAtStop).forEach(stream -> stream.stop(ErrorCode.STOPPED));
   }
 
   private void check(BooleanSupplier leaderKnown) {
@@ -75,7 +75,7 @@ final class OpenStreams implements AutoCloseable {
     for (Stream stream : demanding) {
       missed.computeIfPresent(stream, (same, before) -> known ? 0 : before + 1);
       if (missed.remove(stream, MISSED_MAX)) {
-        stream.end(ErrorCode.NO_LEADER);
+        stream.stop(ErrorCode.NO_LEADER);
       }
     }
   }

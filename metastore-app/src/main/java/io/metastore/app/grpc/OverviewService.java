@@ -1,7 +1,6 @@
 package io.metastore.app.grpc;
 
 import com.google.protobuf.ByteString;
-import io.grpc.ServerServiceDefinition;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.app.grpc.stub.OverviewGrpc;
 import io.metastore.core.MetadataStore;
@@ -24,34 +23,24 @@ final class OverviewService {
     this.stores = stores;
   }
 
-  /** Returns the service. */
-  ServerServiceDefinition definition(Methods methods) {
-    ServerServiceDefinition.Builder service =
-        ServerServiceDefinition.builder(OverviewGrpc.SERVICE_NAME);
+  /** Adds the methods of the service. */
+  void addTo(Methods methods) {
     methods.add(
-        service,
         OverviewGrpc.getCallerMethod(),
         (caller, request, timeout) -> CompletableFuture.completedFuture(describe(caller)));
     methods.add(
-        service,
         OverviewGrpc.getClusterMethod(),
         methods
             .callers()
             .requiring(
                 Permissions::requireUser,
                 (caller, request, timeout) -> stores.reports().cluster(timeout)));
-    methods.add(
-        service,
+    methods.addForAdmins(
         OverviewGrpc.getTrafficMethod(),
-        methods
-            .callers()
-            .requiring(
-                Permissions::requireAdmin,
-                (caller, request, timeout) -> stores.reports().traffic(timeout)));
-    methods.addStored(service, OverviewGrpc.getOriginsMethod(), MetadataStore::origins);
-    methods.addStored(service, OverviewGrpc.getRevisionAtMethod(), MetadataStore::revisionAt);
-    methods.addStored(service, OverviewGrpc.getKeySizesMethod(), MetadataStore::keySizes);
-    return service.build();
+        (store, request, timeout) -> stores.reports().traffic(timeout));
+    methods.addStored(OverviewGrpc.getOriginsMethod(), MetadataStore::origins);
+    methods.addStored(OverviewGrpc.getRevisionAtMethod(), MetadataStore::revisionAt);
+    methods.addStored(OverviewGrpc.getKeySizesMethod(), MetadataStore::keySizes);
   }
 
   private CallerReport describe(Identity caller) {

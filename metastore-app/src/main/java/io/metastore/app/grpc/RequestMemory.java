@@ -1,26 +1,32 @@
 package io.metastore.app.grpc;
 
 import com.google.protobuf.MessageLite;
+import io.grpc.Context;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.memory.MemoryPool;
 import io.metastore.api.memory.Reservation;
 import io.metastore.core.fair.Flow;
 import io.metastore.core.fair.Holdings;
+import io.metastore.core.fair.Ticket;
 import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.txn.Txns;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Memory of one request, which counts in a pool and for its caller. A caller leaves room as {@link
- * Holdings} says, so a greedy one is refused before the others.
+ * Memory of one call's input: the part of a request that has arrived, and then its message. Each
+ * counts in its own pool for the caller, who leaves room as {@link Holdings} says. So a greedy
+ * caller is refused before the others.
  *
- * <p>One thread at a time may change the size. Any thread may close it.
+ * <p>The event loop of the connection changes the sizes. Any thread may close it.
  */
-final class RequestMemory implements AutoCloseable {
+final class RequestMemory extends ServerStreamTracer implements AutoCloseable {
+  /** gRPC creates the tracer before the call, which finds it under this key. */
+  static final Context.Key<RequestMemory> TRACER = Context.key("metastore-incoming");
 
   /** Memory of the objects for one operation of a transaction, and for its response. */
   private static final int OPERATION_BYTES = 512;
@@ -28,69 +34,115 @@ final class RequestMemory implements AutoCloseable {
   /** Memory of the view that a write may hold for one operation that returns records. */
   private static final int VIEW_BYTES = 1024;
 
-  private final MemoryPool pool;
-  private final Reservation reservation;
-  private final Holdings holdings;
-  private final Flow flow;
-  private final AtomicLong charged = new AtomicLong();
+  private final Part arriving;
+  private final Part message;
+  private long arrivedBytes; // belongs to the event loop
+  // Both are set before the first request. gRPC's health service sets neither.
+  private Flow flow = Ticket.MEMBER.flow();
+  private @Nullable Runnable refusal;
 
-  /** Creates the memory with a size of 0. */
-  RequestMemory(MemoryPool pool, Holdings holdings, Flow flow) {
-    this.pool = pool;
-    this.reservation = pool.reservation();
-    this.holdings = holdings;
-    this.flow = flow;
+  RequestMemory(
+      MemoryPool arriving, Holdings arrivingHeld, MemoryPool messages, Holdings messagesHeld) {
+    this.arriving = new Part(arriving, arrivingHeld);
+    this.message = new Part(messages, messagesHeld);
   }
 
-  long bytes() {
-    return reservation.bytes();
+  void belongTo(Flow caller, Runnable endOfCall) {
+    flow = caller;
+    refusal = endOfCall;
   }
 
-  /**
-   * Changes the size. Returns false if the request must be refused.
-   *
-   * @param roomBytes use of the pool at which large requests of all callers are refused
-   * @param change resizes the reservation, or returns false
-   */
-  boolean tryChange(long roomBytes, Predicate<Reservation> change) {
-    boolean fits = change.test(reservation);
-    if (fits && bytes() > 0 && takesKeptRoom(roomBytes)) {
-      reservation.resize(0);
-      fits = false;
-    }
-    charge();
-    return fits;
+  boolean hasCall() {
+    return refusal != null;
   }
 
-  private boolean takesKeptRoom(long roomBytes) {
-    // Only the caller's other requests count, so one request of any size is accepted.
-    double spared =
-        (double) holdings.spared(flow) - Math.ceil(Holdings.spared(charged.get(), charged.get()));
-    // Half of the usual room, because a request without room fails instead of waiting.
-    return spared / 2 > (double) Math.max(0, roomBytes - pool.bytes());
-  }
-
-  /** Changes the size of a request that cannot be refused. */
-  void resize(long bytes) {
-    reservation.resize(bytes);
-    charge();
+  /** Returns the memory of the complete request. */
+  Reservation message() {
+    return message.memory;
   }
 
   @Override
-  public void close() {
-    reservation.close();
-    charge();
+  public Context filterContext(Context context) {
+    return context.withValue(TRACER, this);
   }
 
-  private void charge() {
-    // Repeats if another thread has closed the reservation meanwhile.
-    for (long held = bytes(); held != charged.get(); held = bytes()) {
-      holdings.add(flow, held - charged.getAndSet(held));
+  /** A client can begin any number of requests. At the limit, one is refused when more arrives. */
+  @Override
+  public void inboundWireSize(long more) {
+    arrivedBytes += more;
+    if (!arriving.memory.tryResize(arrivedBytes)
+        || !arriving.leavesRoom(arriving.memory.pool().reservationBytesMax())) {
+      if (refusal != null) {
+        refusal.run();
+      }
+      // gRPC would go on collecting the request until the refusal has left through the socket.
+      throw new IncomingRequests.DiscardedRequest();
     }
   }
 
-  /** Reserves the memory of a request. Returns the reason to refuse it, or null. */
+  @Override
+  public void inboundMessageRead(int number, long wireBytes, long uncompressedBytes) {
+    arrivedBytes = 0;
+    arriving.memory.resize(0);
+    arriving.charge();
+  }
+
+  @Override
+  public void streamClosed(Status status) {
+    arriving.memory.close();
+    arriving.charge();
+  }
+
+  /** Frees the message, which the store may keep for longer than its stream is open. */
+  @Override
+  public void close() {
+    message.memory.close();
+    message.charge();
+  }
+
+  /** Memory in one pool. */
+  private final class Part {
+    private final Reservation memory;
+    private final Holdings holdings;
+    private final AtomicLong charged = new AtomicLong();
+
+    Part(MemoryPool pool, Holdings holdings) {
+      this.memory = pool.reservation();
+      this.holdings = holdings;
+    }
+
+    /**
+     * Charges a reservation that has grown. Empties it instead if it takes the room of others.
+     *
+     * @param roomBytes use of the pool at which large requests of all callers are refused
+     */
+    boolean leavesRoom(long roomBytes) {
+      if (memory.bytes() == 0) {
+        return true;
+      }
+      // Only the caller's other requests count, so one request of any size is accepted.
+      double spared =
+          (double) holdings.spared(flow) - Math.ceil(Holdings.spared(charged.get(), charged.get()));
+      // Half of the usual room, because a request without room fails instead of waiting.
+      boolean fits = spared / 2 <= (double) Math.max(0, roomBytes - memory.pool().bytes());
+      if (!fits) {
+        memory.resize(0);
+      }
+      charge();
+      return fits;
+    }
+
+    void charge() {
+      // Repeats if another thread has closed a reservation meanwhile.
+      for (long held = memory.bytes(); held != charged.get(); held = memory.bytes()) {
+        holdings.add(flow, held - charged.getAndSet(held));
+      }
+    }
+  }
+
+  /** Reserves the memory of a complete request. Returns the reason to refuse it, or null. */
   @Nullable ErrorCode admit(MessageLite request) {
+    MemoryPool pool = message.memory.pool();
     long objects =
         request instanceof TxnRequest txn
             ? objectBytes(txn, Txns.isReadOnly(txn) ? 0 : VIEW_BYTES)
@@ -99,7 +151,7 @@ final class RequestMemory implements AutoCloseable {
       return ErrorCode.TOO_MANY_OPS;
     }
     long bytes = request.getSerializedSize() + objects;
-    return tryChange(pool.bytesMax() / 2, held -> hold(held, bytes))
+    return hold(message.memory, bytes) && message.leavesRoom(pool.bytesMax() / 2)
         ? null
         : ErrorCode.REQUEST_TOO_MANY_REQUESTS;
   }

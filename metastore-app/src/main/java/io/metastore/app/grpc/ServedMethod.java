@@ -1,48 +1,29 @@
 package io.metastore.app.grpc;
 
-import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
-import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
-import io.metastore.api.memory.Reservation;
-import io.metastore.app.audit.AuditLog;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.grpc.stub.OverviewGrpc;
 import io.metastore.app.metrics.CallMetrics;
-import io.metastore.core.fair.Flow;
 import io.metastore.core.message.RangeRequest;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Common part of all served methods: the checks, limits and counters of a call from its start to
- * its end. Thread-safe.
+ * Checks, time limits and counters of one method. Thread-safe.
  *
  * @param name full name of the method
- * @param callers identifies the clients
- * @param learner true while this member is a learner, which serves few requests
- * @param leaderKnown true while the cluster has a leader
- * @param limit limits of one request and of all together
- * @param requestTimeout longest time for the response to a request
- * @param counters counters of the method
+ * @param all what it has in common with the other methods
  */
-record ServedMethod(
-    String name,
-    Callers callers,
-    BooleanSupplier learner,
-    BooleanSupplier leaderKnown,
-    ReceiveLimit limit,
-    Duration requestTimeout,
-    CallMetrics.Method counters) {
+record ServedMethod(String name, Methods all, CallMetrics.Method counters) {
   /** Methods that a learner serves (behaviour 81 of the contract), Range only if serializable. */
   private static final Set<String> OF_LEARNERS =
       Set.of(
@@ -52,6 +33,14 @@ record ServedMethod(
           OverviewGrpc.getClusterMethod().getFullMethodName(),
           OverviewGrpc.getTrafficMethod().getFullMethodName(),
           KVGrpc.getRangeMethod().getFullMethodName());
+
+  Callers callers() {
+    return all.callers();
+  }
+
+  CallResources resources() {
+    return all.resources();
+  }
 
   /**
    * Counts a call that starts, and checks its headers. Returns the reason to refuse it, or null.
@@ -65,13 +54,13 @@ record ServedMethod(
     if (RequestHeaders.INVALID.equals(apiVersion)) {
       return ErrorCode.INVALID_CLIENT_API_VERSION;
     }
-    return RequestHeaders.demandsLeader(headers) && !leaderKnown.getAsBoolean()
+    return RequestHeaders.demandsLeader(headers) && !all.leaderKnown().getAsBoolean()
         ? ErrorCode.NO_LEADER
         : null;
   }
 
   private boolean isRefusedByLearner() {
-    return learner.getAsBoolean() && !OF_LEARNERS.contains(name);
+    return all.learner().getAsBoolean() && !OF_LEARNERS.contains(name);
   }
 
   /**
@@ -84,7 +73,7 @@ record ServedMethod(
     return ClientRetries.status(name, resumable ? ErrorCode.TIMEOUT_WAIT_APPLIED_INDEX : reason);
   }
 
-  /** Returns the status that ends a failed unary call. A stream may depend on that of a login. */
+  /** Returns the status that ends a failed call. A stream may depend on that of a login. */
   Status callEnd(Status failure, Metadata headers) {
     return ErrorCode.NO_LEADER.text().equals(failure.getDescription()) && isNoLeaderFinal(headers)
         ? failure
@@ -93,8 +82,8 @@ record ServedMethod(
 
   private boolean isNoLeaderFinal(Metadata headers) {
     return RequestHeaders.demandsLeader(headers)
-        && !callers.currency().lags()
-        && !callers.currency().isStarting();
+        && !callers().currency().lags()
+        && !callers().currency().isStarting();
   }
 
   /** Counts a request and checks it. Returns the status to refuse it with, or null. */
@@ -106,17 +95,10 @@ record ServedMethod(
     }
     if (request instanceof RangeRequest range
         && !range.getSerializable()
-        && learner.getAsBoolean()) {
+        && all.learner().getAsBoolean()) {
       return Statuses.of(ErrorCode.NOT_SUPPORTED_FOR_LEARNER);
     }
-    return limit.admits(size) ? null : limit.refusal(size);
-  }
-
-  /** Checks the only request of a call in the same way, and adds it to the call's memory. */
-  @Nullable Status receive(MessageLite request, RequestMemory memory) {
-    Status invalid = receive(request);
-    ErrorCode refusal = invalid == null ? memory.admit(request) : null;
-    return refusal == null ? invalid : Statuses.of(refusal);
+    return resources().requests().checkSize(size);
   }
 
   /** Returns the time for the response to a request, which the client may have limited. */
@@ -126,7 +108,7 @@ record ServedMethod(
   }
 
   private Duration shortIfLagging(Duration time) {
-    return callers.currency().lags()
+    return callers().currency().lags()
             && ClientRetries.repeats(name)
             && time.compareTo(ClientRetries.WAIT_MAX) > 0
         ? ClientRetries.WAIT_MAX
@@ -134,6 +116,7 @@ record ServedMethod(
   }
 
   private Duration timeLeft(@Nullable Deadline deadline) {
+    Duration requestTimeout = all.requestTimeout();
     if (deadline == null) {
       return requestTimeout;
     }
@@ -143,7 +126,8 @@ record ServedMethod(
 
   /** Waits until a request may be authorised; see {@link Callers}. */
   CompletableFuture<Void> admit(@Nullable Deadline deadline) {
-    CompletableFuture<Void> current = callers.currency().await(shortIfLagging(timeLeft(deadline)));
+    CompletableFuture<Void> current =
+        callers().currency().await(shortIfLagging(timeLeft(deadline)));
     if (current.isDone()) {
       return current;
     }
@@ -157,33 +141,5 @@ record ServedMethod(
             });
     var unused = admitted.whenComplete((done, failure) -> current.cancel(false));
     return admitted;
-  }
-
-  /** Returns the observer of a request; null without an audit log. */
-  @Nullable CallAudit audit(ServerCall<?, ?> call, Metadata headers, MessageLite request) {
-    return AuditLog.OFF.equals(callers.audit())
-        ? null
-        : new CallAudit(callers, call, headers, (Message) request);
-  }
-
-  /** Counts the end of a call and sends its status. */
-  void close(ServerCall<?, ?> call, Status status) {
-    counters.handled(status.getCode());
-    call.close(status, new Metadata());
-  }
-
-  /** Counts the end of a call that its client cancelled. */
-  void cancelled() {
-    counters.handled(Status.Code.CANCELLED);
-  }
-
-  /** Returns the memory for the request of a call, which the caller must close. */
-  RequestMemory requestMemory(Flow flow) {
-    return new RequestMemory(limit.held(), callers.accounts().requestBytes(), flow);
-  }
-
-  /** Returns the memory for one message of a call, which the caller must close. */
-  Reservation messageMemory() {
-    return limit.held().reservation();
   }
 }

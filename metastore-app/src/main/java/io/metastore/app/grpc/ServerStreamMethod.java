@@ -1,7 +1,6 @@
 package io.metastore.app.grpc;
 
 import com.google.protobuf.MessageLite;
-import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -9,10 +8,8 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.memory.Reservation;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.core.auth.Identity;
-import io.metastore.core.fair.Ticket;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * source's futures send the responses, one at a time.
  */
 final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
-    extends SingleRequestCall<Q, R> implements OpenStreams.Stream {
+    extends SingleRequestCall<Q, R> {
   /** Source of the responses of one call, read one at a time. */
   @FunctionalInterface
   interface Source<R> {
@@ -46,13 +43,12 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
   /** Opener of the source of a call. */
   @FunctionalInterface
   interface Opener<Q, R> {
-    Source<R> open(Identity caller, Ticket ticket, Q request);
+    Source<R> open(Identity caller, ServedCall<?, ?> call, Q request);
   }
 
   private final Opener<Q, R> opener;
   private final Predicate<R> last;
-  private final OpenStreams streams;
-  private final Reservation responseMemory = method.messageMemory();
+  private final Reservation responseMemory = input.message().pool().reservation();
   // Only a list is timed, and finished at a stop. The other calls take long on purpose.
   private final boolean list =
       method.name().equals(KVGrpc.getRangeStreamMethod().getFullMethodName());
@@ -60,14 +56,11 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
   private volatile boolean timed; // set like audit
   // The latest admission or read. It keeps the request until it is done, also after a cancel.
   private volatile CompletableFuture<?> work = CompletableFuture.allOf();
-  private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, as are the fields below. Set when the request is complete.
   private @Nullable Source<R> source;
   // Response whose room was taken by other streams while it was read.
   private @Nullable R unsent;
   private boolean reading;
-  private boolean headersSent;
-  private boolean ended;
 
   /**
    * Creates a call.
@@ -80,17 +73,15 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
       ServerCall<Q, R> call,
       Metadata headers,
       Opener<Q, R> opener,
-      Predicate<R> last,
-      OpenStreams streams) {
+      Predicate<R> last) {
     super(method, call, headers);
     this.opener = opener;
     this.last = last;
-    this.streams = streams;
   }
 
   @Override
   void accept() {
-    if (streams.add(this, RequestHeaders.demandsLeader(headers))) {
+    if (addToOpenStreams()) {
       super.accept();
     }
   }
@@ -108,10 +99,10 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
     } else {
       meter.received(message);
     }
-    audit = method.audit(call, headers, message);
+    audit = audit(headers, message);
     CompletableFuture<Identity> identified =
         method
-            .admit(Context.current().getDeadline())
+            .admit(deadline)
             .thenCompose(
                 admitted ->
                     method.callers().identifyForStream(call.getAttributes(), headers, meter));
@@ -122,7 +113,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
             .whenComplete(
                 (opened, failure) -> {
                   if (failure != null) {
-                    end(Statuses.of(failure, method.name()));
+                    fail(failure);
                   }
                 });
   }
@@ -131,39 +122,28 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
     if (audit != null) {
       audit.identified(caller);
     }
-    if (call.isCancelled() || meter.hasLeft()) {
+    if (hasEnded()) {
       return; // either side has ended the call while it waited
     }
-    Source<R> opened = opener.open(caller, meter, message);
+    Source<R> opened = opener.open(caller, this, message);
     boolean late;
     lock.lock();
     try {
-      late = ended;
-      source = opened;
+      late = hasEnded();
+      source = late ? null : opened;
     } finally {
       lock.unlock();
     }
     if (late) {
       opened.close();
     } else {
-      pump();
-    }
-  }
-
-  @Override
-  public void onReady() {
-    pump();
-  }
-
-  @Override
-  public void onCancel() {
-    if (markEnded(Statuses.of(ErrorCode.CANCELED))) {
-      method.cancelled();
+      ready();
     }
   }
 
   /** Reads and sends responses while the client is ready to receive them. */
-  private void pump() {
+  @Override
+  void ready() {
     while (true) {
       Source<R> from = beginRead();
       if (from == null) {
@@ -176,7 +156,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
             next.whenComplete(
                 (message, failure) -> {
                   send(message, failure);
-                  pump();
+                  ready();
                 });
         return;
       }
@@ -188,7 +168,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
   private @Nullable Source<R> beginRead() {
     lock.lock();
     try {
-      if (source == null || ended || reading || !call.isReady()) {
+      if (source == null || hasEnded() || reading || !call.isReady()) {
         return null;
       }
       reading = true;
@@ -202,20 +182,20 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
 
   private void send(@Nullable R message, @Nullable Throwable failure) {
     if (message == null) {
-      end(Statuses.of(failure, method.name()));
+      fail(failure);
       return;
     }
     Status outcome;
     lock.lock();
     try {
-      outcome = ended || message.getSerializedSize() == 0 ? null : sendOrKeep(message);
+      outcome = hasEnded() || message.getSerializedSize() == 0 ? null : sendOrKeep(message);
       // Another thread may pump before the call has ended, and must not read past the end.
       reading = outcome != null;
     } finally {
       lock.unlock();
     }
     if (outcome != null) {
-      end(outcome);
+      endAfterWriting(outcome);
     }
   }
 
@@ -225,17 +205,12 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
       unsent = message;
       return hold(message.getSerializedSize());
     }
-    if (!headersSent) {
-      call.sendHeaders(new Metadata());
-      headersSent = true;
-    }
-    method.counters().sent(message.getSerializedSize());
     if (timed) {
       meter.answeredInPart(message.getSerializedSize());
     } else {
       meter.sent(message);
     }
-    call.sendMessage(message);
+    write(message);
     return last.test(message) ? Status.OK : hold(Objects.requireNonNull(source).heldBytes(message));
   }
 
@@ -246,45 +221,27 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
   }
 
   @Override
-  public void end(ErrorCode reason) {
-    end(Statuses.of(reason));
-  }
-
-  @Override
-  void end(Status status) {
-    if (markEnded(status)) {
-      method.close(call, status);
-    }
-  }
-
-  /** Returns false if the call has ended before. */
-  private boolean markEnded(Status status) {
+  void ended(Status status) {
     Source<R> from;
     lock.lock();
     try {
-      if (ended) {
-        return false;
-      }
-      ended = true;
       unsent = null;
       from = source;
     } finally {
       lock.unlock();
     }
-    var unused = work.whenComplete((done, failure) -> memory.close());
+    var unused = work.whenComplete((done, failure) -> input.close());
     responseMemory.close();
     meter.left();
     if (timed) {
       meter.answered(0);
       meter.ended();
     }
-    streams.remove(this);
     if (from != null) {
       from.close();
     }
     if (audit != null) {
       audit.ended(status);
     }
-    return true;
   }
 }

@@ -5,56 +5,36 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
-import io.metastore.app.account.CallMeter;
 import org.jspecify.annotations.Nullable;
 
-/** Call that takes one request. gRPC calls the listener's methods one at a time. */
-abstract class SingleRequestCall<Q extends MessageLite, R> extends ServerCall.Listener<Q> {
-  final ServedMethod method;
-  final ServerCall<Q, R> call;
-  final Metadata headers;
-  final CallMeter meter;
-  final RequestMemory memory;
-  private @Nullable Q request;
+/** Call that takes one request. */
+abstract class SingleRequestCall<Q extends MessageLite, R extends MessageLite>
+    extends ServedCall<Q, R> {
+  private @Nullable Q request; // belongs to the listener
 
   SingleRequestCall(ServedMethod method, ServerCall<Q, R> call, Metadata headers) {
-    this.method = method;
-    this.call = call;
-    this.headers = headers;
-    this.meter = method.callers().meter(call, headers);
-    this.memory = method.requestMemory(meter.flow());
+    super(method, call, headers, !call.getMethodDescriptor().getType().serverSendsOneMessage());
   }
 
   /** Starts the work on the request; must not block. */
   abstract void execute(Q message);
 
-  /** Ends the call, unless it has ended already. */
-  abstract void end(Status status);
-
   /** Asks for the request, and for one more so that a client that sends two is noticed. */
+  @Override
   void accept() {
     call.request(2);
-  }
-
-  /** Starts the call, and returns its listener. */
-  final ServerCall.Listener<Q> start() {
-    ErrorCode refusal = method.start(headers);
-    IncomingRequests.receivedBy(
-        () -> end(Statuses.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS)), meter.flow());
-    if (refusal == null) {
-      accept();
-    } else {
-      end(Statuses.of(refusal));
-    }
-    return this;
   }
 
   @Override
   public final void onMessage(Q message) {
     Status refusal =
         request == null
-            ? method.receive(message, memory)
+            ? method.receive(message)
             : Status.INTERNAL.withDescription("Too many requests");
+    ErrorCode full = refusal == null ? input.admit(message) : null;
+    if (full != null) {
+      refusal = Statuses.of(full);
+    }
     request = refusal == null ? message : null;
     if (refusal != null) {
       end(refusal);
@@ -67,7 +47,7 @@ abstract class SingleRequestCall<Q extends MessageLite, R> extends ServerCall.Li
     request = null; // the store may keep the call longer than the message
     if (message == null) {
       end(Status.INTERNAL.withDescription("Half-closed without a request"));
-    } else {
+    } else if (!hasEnded()) {
       execute(message);
     }
   }

@@ -4,10 +4,10 @@ import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageException;
+import io.metastore.core.task.Failures;
 import io.metastore.protocol.logging.LogLine;
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,10 +45,7 @@ final class Statuses {
    * client gets no details of it.
    */
   static Status of(@Nullable Throwable failure, String method) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = failure == null ? null : Failures.cause(failure);
     if (cause instanceof MetastoreException refused) {
       return of(refused);
     }

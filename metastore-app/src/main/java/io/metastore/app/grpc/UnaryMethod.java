@@ -2,19 +2,32 @@ package io.metastore.app.grpc;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
-import io.grpc.Context;
-import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.metastore.app.account.CallMeter;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.app.port.ClientLoop;
+import io.metastore.app.port.WriteQueueFlush;
 import io.metastore.core.auth.Identity;
-import io.metastore.core.fair.Ticket;
+import io.metastore.core.message.AlarmRequest;
+import io.metastore.core.message.MemberAddRequest;
+import io.metastore.core.message.MemberPromoteRequest;
+import io.metastore.core.message.MemberRemoveRequest;
+import io.metastore.core.message.MemberUpdateRequest;
+import io.metastore.core.message.RangeRequest;
+import io.metastore.core.message.TxnRequest;
 import io.metastore.core.reply.OpenResponse;
+import io.metastore.core.txn.Txns;
+import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
-import java.util.function.BiFunction;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +35,9 @@ import org.jspecify.annotations.Nullable;
  * would hide the metadata, and would add an observer and a context to each call, which costs
  * measurable time at hundreds of thousands of calls per second.
  *
- * <p>gRPC calls the listener's methods one at a time. The thread that completes the store's future
- * sends the reply, after the last of these calls unless the client cancels.
+ * <p>The thread that completes the store's future sends a whole response. A large one goes piece by
+ * piece on a virtual thread. A response stays open until the client has all of it, because it
+ * stands for the memory of the unsent bytes too.
  */
 final class UnaryMethod<Q extends MessageLite, R extends Message> extends SingleRequestCall<Q, R> {
   /** Work of a method on one request. */
@@ -35,126 +49,177 @@ final class UnaryMethod<Q extends MessageLite, R extends Message> extends Single
      * @throws io.metastore.api.error.MetastoreException if the request is refused at once
      */
     CompletableFuture<R> start(Identity caller, Q request, Duration timeout);
-
-    /**
-     * Starts the work for the client that sent the request. Every failure is in the future.
-     *
-     * @param admission result of {@link ServedMethod#admit}
-     */
-    default CompletableFuture<R> execute(
-        ServedMethod method,
-        CompletableFuture<Void> admission,
-        Q request,
-        ServerCall<?, ?> call,
-        Metadata headers,
-        CallMeter meter,
-        @Nullable Deadline deadline) {
-      if (admission.state() != Future.State.SUCCESS) {
-        // The work may need the client's address, which is in the context.
-        return admission.thenComposeAsync(
-            admitted -> execute(method, admission, request, call, headers, meter, deadline),
-            Context.current().fixedContextExecutor(Runnable::run));
-      }
-      try {
-        Duration timeout = method.timeout(deadline);
-        CompletableFuture<Identity> known =
-            method.callers().identify(call.getAttributes(), headers, meter);
-        return known.state() == Future.State.SUCCESS
-            ? start(known.resultNow(), request, timeout)
-            : known.thenCompose(caller -> start(caller, request, timeout));
-      } catch (RuntimeException e) {
-        return CompletableFuture.failedFuture(e);
-      }
-    }
   }
 
+  /** The changes whose responses can be large enough to need memory of their own. */
+  private static final Set<Class<?>> CHANGES =
+      Set.of(
+          TxnRequest.class,
+          AlarmRequest.class,
+          MemberAddRequest.class,
+          MemberRemoveRequest.class,
+          MemberUpdateRequest.class,
+          MemberPromoteRequest.class);
+
   private final Action<Q, OpenResponse<R>> action;
+  private final Executor sender;
+  private final Semaphore signals = new Semaphore(0);
+  // The listener sets these four when the work starts.
   private @Nullable CompletableFuture<Void> admission;
   private @Nullable CompletableFuture<?> work;
-  private boolean ended;
-  private final Recipient recipient;
-  private final Delivery<R> delivery;
+  private boolean onlyReads;
+  private boolean changes;
+  // The writer of pending reads freed afterwards, and free does the reverse.
+  private volatile @Nullable CompletableFuture<OpenResponse<R>> pending;
+  private volatile boolean freed;
 
   UnaryMethod(
       ServedMethod method,
       ServerCall<Q, R> call,
       Metadata headers,
-      Deliveries deliveries,
-      BiFunction<Ticket, Recipient, Action<Q, OpenResponse<R>>> actions) {
+      Function<ServedCall<?, ?>, Action<Q, OpenResponse<R>>> actions) {
     super(method, call, headers);
-    this.recipient = new Recipient(call, meter::account);
-    this.delivery = new Delivery<>(method, call, deliveries, recipient);
-    this.action = actions.apply(meter, recipient);
+    Supplier<Executor> senders = call.getAttributes().get(ClientLoop.REPLIES);
+    this.sender = senders == null ? Runnable::run : senders.get();
+    this.action = actions.apply(this);
   }
 
   @Override
   void execute(Q message) {
-    if (ended) {
-      return;
-    }
-    ended = true;
     meter.started(message);
-    recipient.requested(message);
-    Deadline deadline = Context.current().getDeadline();
+    onlyReads =
+        message instanceof RangeRequest
+            || (message instanceof TxnRequest txn && Txns.isReadOnly(txn));
+    changes = !onlyReads && CHANGES.contains(message.getClass());
+    if (onlyReads) {
+      output.allowRepeat();
+    }
     admission = method.admit(deadline);
-    CallAudit audit = method.audit(call, headers, message);
+    CallAudit audit = audit(headers, message);
     CompletableFuture<OpenResponse<R>> result =
-        delivery
-            .owning(audit == null ? action : audit.observe(action))
-            .execute(method, admission, message, call, headers, meter, deadline);
+        run(admission, owning(audit == null ? action : audit.observe(action)), message);
     work = (audit == null ? result : result.whenComplete(audit::ended)).whenComplete(this::reply);
   }
 
-  @Override
-  public void onReady() {
-    delivery.ready();
+  /** Returns an action whose response is cancelled or closed when the call is released. */
+  private Action<Q, OpenResponse<R>> owning(Action<Q, OpenResponse<R>> plain) {
+    return (caller, request, timeout) -> {
+      CompletableFuture<OpenResponse<R>> started = plain.start(caller, request, timeout);
+      pending = started;
+      if (freed) {
+        closeResponse();
+      }
+      return started;
+    };
+  }
+
+  private void reply(@Nullable OpenResponse<R> response, @Nullable Throwable failure) {
+    meter.answered(response == null ? 0 : response.size());
+    if (response == null) {
+      fail(failure);
+      return;
+    }
+    if (changes) {
+      // A client would repeat an executed write. The memory of its request covers the reply.
+      output.holdReply(response.uncountedBytes());
+    } else if (!output.tryHoldReply(response.uncountedBytes())) {
+      end(ErrorCode.REQUEST_TOO_MANY_REQUESTS);
+    }
+    if (hasEnded()) {
+      response.close();
+      return;
+    }
+    response.onDrop(output::drop);
+    if (response.isWhole()) {
+      sender.execute(
+          () -> {
+            write(response.outline());
+            endAfterWriting(Status.OK);
+          });
+    } else {
+      method.resources().transfers().fork("transfer", () -> transfer(response));
+    }
+  }
+
+  /** Blocks until the last piece is sent, because gRPC takes a message in one call. */
+  private void transfer(OpenResponse<R> response) {
+    ResponseWriter writer =
+        Objects.requireNonNullElseGet(
+            call.getAttributes().get(ResponseWriter.KEY), () -> FramedResponse.writer(call));
+    try {
+      call.sendHeaders(new Metadata());
+      writer.write(response, this::awaitClient);
+      method.counters().sent(response.size());
+      endAfterWriting(Status.OK);
+    } catch (IOException e) {
+      breakOff(response, e.getCause());
+    } catch (RuntimeException | OutOfMemoryError e) {
+      // Netty's error for a lack of direct memory too: it would cancel all other transfers.
+      breakOff(response, e);
+    }
+  }
+
+  private void breakOff(OpenResponse<R> response, @Nullable Throwable cause) {
+    response.close();
+    Status status =
+        cause == null || hasEnded() ? Status.CANCELLED : Statuses.of(cause, method.name());
+    // After either code, etcd's Go client may repeat a write that was executed.
+    if (status.getCode() == Status.Code.UNAVAILABLE || status.getCode() == Status.Code.CANCELLED) {
+      status =
+          (onlyReads ? Status.CANCELLED : Status.INTERNAL).withDescription(status.getDescription());
+    }
+    endAfterWriting(status);
+  }
+
+  private void awaitClient() throws IOException {
+    try {
+      while (!hasEnded()) {
+        if (call.isReady()) {
+          return;
+        }
+        Runnable flush = call.getAttributes().get(WriteQueueFlush.KEY);
+        if (flush != null) {
+          flush.run();
+        }
+        signals.acquire();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the server stops");
+    }
+    throw new IOException("the client has left");
   }
 
   @Override
-  public void onComplete() {
-    release();
+  void ready() {
+    signals.release();
   }
 
-  private void release() {
-    memory.close();
-    delivery.ended();
+  @Override
+  void released() {
+    signals.release();
+    if (work != null && input.message().bytes() > 0) {
+      // The read barrier and the queues of threads keep the request until its work is done.
+      var unused = work.whenComplete((result, failure) -> free());
+    } else {
+      free();
+    }
+    if (admission != null && meter.hasLeft()) {
+      admission.cancel(false); // frees a request that still waits
+    }
+  }
+
+  private void free() {
+    freed = true;
+    input.close();
+    closeResponse();
     meter.ended();
   }
 
-  @Override
-  public void onCancel() {
-    meter.left();
-    if (work != null && memory.bytes() > 0) {
-      // The read barrier and the queues of threads keep the request until its work is done.
-      var unused = work.whenComplete((result, failure) -> release());
-    } else {
-      release();
-    }
-    if (admission != null) {
-      admission.cancel(false); // frees a request that still waits
-    }
-    if (!ended) {
-      ended = true;
-      method.cancelled();
-    }
-  }
-
-  private void reply(@Nullable OpenResponse<R> result, @Nullable Throwable failure) {
-    meter.answered(result == null ? 0 : result.size());
-    if (result != null) {
-      delivery.send(result);
-    } else if (call.isCancelled()) {
-      method.cancelled(); // onCancel does not count a call that was already executing
-    } else {
-      method.close(call, method.callEnd(Statuses.of(failure, method.name()), headers));
-    }
-  }
-
-  @Override
-  void end(Status status) {
-    if (!ended) {
-      ended = true;
-      method.close(call, method.callEnd(status, headers));
+  private void closeResponse() {
+    CompletableFuture<OpenResponse<R>> response = pending;
+    if (response != null && (response.isDone() || !response.cancel(false))) {
+      var unused = response.thenAccept(OpenResponse::close);
     }
   }
 }

@@ -50,7 +50,7 @@ public final class HttpConnections {
   private final int bodyBytesMax;
   private final MemoryPool input;
   private final MemoryPool openRequests;
-  private final UnsentReplies unsent;
+  private final UnreadResponses unsent;
   private final Duration arrivalMax;
   private final AtomicBoolean draining; // never reset
 
@@ -67,7 +67,7 @@ public final class HttpConnections {
    * @param memory the member's budget
    */
   public HttpConnections(
-      Endpoint root, int bodyBytesMax, MemoryBudget memory, UnsentReplies unsent) {
+      Endpoint root, int bodyBytesMax, MemoryBudget memory, UnreadResponses unsent) {
     this(
         root,
         bodyBytesMax,
@@ -84,7 +84,7 @@ public final class HttpConnections {
         bodyBytesMax,
         MemoryPool.of(bytesEach),
         MemoryPool.of(bytesEach),
-        UnsentReplies.unlimited(),
+        UnreadResponses.unlimited(),
         arrivalMax);
   }
 
@@ -93,7 +93,7 @@ public final class HttpConnections {
       int bodyBytesMax,
       MemoryPool input,
       MemoryPool openRequests,
-      UnsentReplies unsent,
+      UnreadResponses unsent,
       Duration arrivalMax) {
     this.channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
     this.root = root;
@@ -177,7 +177,7 @@ public final class HttpConnections {
     return openRequests;
   }
 
-  UnsentReplies unsent() {
+  UnreadResponses unsent() {
     return unsent;
   }
 

@@ -1,6 +1,7 @@
 package io.metastore.app.http;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.app.account.Account;
 import io.metastore.protocol.logging.LogLine;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -51,7 +52,7 @@ public final class HttpExchange {
 
   private final Responder responder;
   private final HttpCall call;
-  private final UnsentReplies unsent;
+  private final UnreadResponses unsent;
   // The event loop owns all fields below.
   private final HttpHeaders headers = new DefaultHttpHeaders();
   private HttpListener listener = NONE;
@@ -59,7 +60,7 @@ public final class HttpExchange {
   private boolean begun;
   private boolean ended;
 
-  HttpExchange(Responder responder, HttpCall call, UnsentReplies unsent) {
+  HttpExchange(Responder responder, HttpCall call, UnreadResponses unsent) {
     this.responder = responder;
     this.call = call;
     this.unsent = unsent;
@@ -103,7 +104,11 @@ public final class HttpExchange {
    * unsent. Any thread may call this.
    */
   public boolean admitsLargeReply() {
-    return unsent.admitsUnknownSize(call);
+    return unsent.admitsUnknownSize(account().flow());
+  }
+
+  private Account account() {
+    return Account.of(call.client().address(), call::header);
   }
 
   /** Sends a whole response. */
@@ -148,7 +153,7 @@ public final class HttpExchange {
     reply.headers().forEach((name, value) -> response.headers().set(name, value));
     ChannelFuture sent = responder.send(response);
     if (!listener.countsResponse()) {
-      unsent.count(this, body.length, sent);
+      unsent.new Recipient(this::account, call.method(), outlet()).holdUntil(sent, body.length);
     }
     endAfter(sent);
   }

@@ -1,12 +1,14 @@
 package io.metastore.app.http;
 
 import io.grpc.Attributes;
+import io.grpc.ServerCall;
 import io.metastore.app.account.Account;
 import io.metastore.protocol.logging.LogLine;
 import io.netty.channel.Channel;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +55,12 @@ public final class Outlet {
   public Outlet(Channel channel, Wire wire) {
     this.channel = channel;
     this.wire = wire;
+  }
+
+  /** Returns a new outlet of the call that is starting on this thread; null if it has none. */
+  public static @Nullable Outlet of(ServerCall<?, ?> call) {
+    Supplier<Outlet> source = call.getAttributes().get(KEY);
+    return source == null ? null : source.get();
   }
 
   /**

@@ -1,21 +1,25 @@
 package io.metastore.app.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.metastore.api.memory.MemoryPool;
 import io.metastore.core.fair.Flow;
+import io.metastore.core.message.PutRequest;
 import org.junit.jupiter.api.Test;
 
 /** Tests of the limit for partly received requests, with direct calls instead of gRPC. */
 final class IncomingRequestsTest {
   private static final int LARGE = 1 << 20;
 
-  private final IncomingRequests requests = new IncomingRequests(MemoryPool.of(3 * LARGE));
+  private final IncomingRequests requests =
+      new IncomingRequests(LARGE, MemoryPool.of(3 * LARGE), MemoryPool.of(3 * LARGE));
   private int refused;
 
   private static Flow newCaller() {
@@ -29,7 +33,7 @@ final class IncomingRequestsTest {
   private ServerStreamTracer call(Flow caller) {
     ServerStreamTracer tracer = requests.newServerStreamTracer("Put", new Metadata());
     Context context = tracer.filterContext(Context.ROOT);
-    context.run(() -> IncomingRequests.receivedBy(() -> refused++, caller));
+    context.run(() -> requests.open(caller, () -> refused++));
     return tracer;
   }
 
@@ -39,6 +43,24 @@ final class IncomingRequestsTest {
       call().inboundWireSize(8192);
     }
     assertThrows(IncomingRequests.DiscardedRequest.class, () -> call().inboundWireSize(8192));
+  }
+
+  @Test
+  void requestToTheHealthServiceIsDiscardedAtTheLimitToo() {
+    call().inboundWireSize(3 * LARGE);
+    ServerStreamTracer health = requests.newServerStreamTracer("Check", new Metadata());
+    health.inboundWireSize(1000);
+    assertThrows(IncomingRequests.DiscardedRequest.class, () -> health.inboundWireSize(LARGE));
+  }
+
+  @Test
+  void aStalledUploadDoesNotRefuseACompleteRequestOfItsCaller() {
+    Flow caller = newCaller();
+    call(caller).inboundWireSize(8192);
+    try (RequestMemory complete = requests.open(caller, () -> refused++)) {
+      var put = PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[2 * LARGE]));
+      assertNull(complete.admit(put.build()));
+    }
   }
 
   @Test

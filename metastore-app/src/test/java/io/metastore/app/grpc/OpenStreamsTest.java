@@ -55,7 +55,7 @@ final class OpenStreamsTest {
     private final CompletableFuture<ErrorCode> ended = new CompletableFuture<>();
 
     @Override
-    public void end(ErrorCode reason) {
+    public void stop(ErrorCode reason) {
       ended.complete(reason);
     }
 

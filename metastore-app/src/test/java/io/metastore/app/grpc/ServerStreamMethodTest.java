@@ -10,15 +10,10 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.memory.MemoryPool;
-import io.metastore.app.FakeNode;
-import io.metastore.app.account.Accounts;
-import io.metastore.app.audit.AuditLog;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
-import io.metastore.app.metrics.CallMetrics;
+import io.metastore.app.http.UnreadResponses;
 import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,21 +28,12 @@ final class ServerStreamMethodTest {
 
   private final MemoryPool held = MemoryPool.of(BYTES);
 
-  private final FakeNode node = new FakeNode();
-  private final Callers callers =
-      new Callers(
-          node.auth(),
-          node.auth(),
-          node.store(),
-          new Accounts(),
-          Currency.ALWAYS,
-          false,
-          AuditLog.OFF);
-  private final OpenStreams streams = new OpenStreams(() -> true, Duration.ofMinutes(1));
+  private final TestMethods methods =
+      new TestMethods(held, new UnreadResponses(MemoryPool.of(BYTES), check -> {}));
 
   @AfterEach
   void close() {
-    streams.close();
+    methods.close();
   }
 
   private final class Stream extends ServerCall<SnapshotRequest, SnapshotResponse> {
@@ -62,26 +48,17 @@ final class ServerStreamMethodTest {
     }
 
     Stream(Runnable beforeHalfClose) {
-      ServedMethod method =
-          new ServedMethod(
-              "test",
-              callers,
-              () -> false,
-              () -> true,
-              ReceiveLimit.of(BYTES, held),
-              Duration.ofMinutes(1),
-              new CallMetrics(new PrometheusRegistry()).method(getMethodDescriptor()));
+      ServedMethod method = methods.served(getMethodDescriptor());
       listener =
           new ServerStreamMethod<SnapshotRequest, SnapshotResponse>(
                   method,
                   this,
                   new Metadata(),
-                  (caller, ticket, request) -> {
+                  (caller, call, request) -> {
                     opened = true;
                     return room -> read();
                   },
-                  response -> isLast(),
-                  streams)
+                  response -> isLast())
               .start();
       listener.onMessage(SnapshotRequest.getDefaultInstance());
       beforeHalfClose.run();
@@ -141,9 +118,20 @@ final class ServerStreamMethodTest {
 
   @Test
   void aCallThatTheServerHasEndedIsNotExecuted() {
-    Stream stream = new Stream(streams::stop);
+    Stream stream = new Stream(methods.streams::stop);
     assertEquals(List.of(Status.Code.UNAVAILABLE), stream.received);
     assertFalse(stream.opened);
+  }
+
+  @Test
+  void aCallThatGrpcHasClosedFreesItsResponse() {
+    Stream stream = new Stream();
+    stream.ready = false;
+    stream.reads.getFirst().complete(LAST);
+    assertEquals(BYTES, held.bytes());
+    stream.listener.onComplete();
+    assertEquals(0, held.bytes());
+    assertEquals(List.of(), stream.received);
   }
 
   @Test

@@ -247,7 +247,7 @@ final class HttpConnectionTest {
                 "/a/b", exchange -> calls.add("exact")));
     for (String path : List.of("/a/", "/a/x", "/a/b", "/a/b/", "/a/b/c/d")) {
       EmbeddedChannel channel = new EmbeddedChannel();
-      new HttpConnections(router, 100, MemoryBudget.ofHeap(), UnsentReplies.unlimited())
+      new HttpConnections(router, 100, MemoryBudget.ofHeap(), UnreadResponses.unlimited())
           .configure(channel.pipeline());
       send(channel, "GET " + path + HEAD + "\r\n");
     }

@@ -12,33 +12,32 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.metastore.api.memory.MemoryPool;
-import io.metastore.app.FakeNode;
 import io.metastore.app.account.Account;
-import io.metastore.app.account.Accounts;
 import io.metastore.app.account.CallOrigin;
-import io.metastore.app.audit.AuditLog;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.http.Outlet;
-import io.metastore.app.metrics.CallMetrics;
+import io.metastore.app.http.UnreadResponses;
 import io.metastore.core.fair.SlowReaders;
 import io.metastore.core.message.LeaseLeasesRequest;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
 import io.metastore.core.message.TxnRequest;
+import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.reply.ReplyReader;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 
 /**
  * Streams of clients that take their responses, and of others. Time passes when the test says so.
  */
-class UntakenResponsesTest {
+class UnreadResponsesTest {
   private static final int BYTES_MAX = 100_000;
 
   private static final SnapshotResponse LARGE =
@@ -47,20 +46,22 @@ class UntakenResponsesTest {
   private final Queue<Runnable> later = new ArrayDeque<>();
   private final EmbeddedChannel channel = new EmbeddedChannel();
   private int callers;
-  private final UntakenResponses untaken =
-      new UntakenResponses(
-          MemoryPool.of(BYTES_MAX), (call, headers) -> ((Stream) call).account, later::add);
+  private final MemoryPool pool = MemoryPool.of(BYTES_MAX);
+  private final UnreadResponses responses = new UnreadResponses(pool, later::add);
 
   /** Stream whose client takes a response when the test says so. */
   private final class Stream extends ServerCall<SnapshotRequest, SnapshotResponse>
       implements Outlet.Wire {
     private final Account account;
     private long bytesRead;
-    private final ServerCall.Listener<SnapshotRequest> transport;
-    private ServerCall<SnapshotRequest, SnapshotResponse> served = this;
+    private final UnreadResponses.Recipient client;
+    private final StreamWindow<SnapshotRequest, SnapshotResponse> served;
+    private final List<Status.Code> closes = new ArrayList<>();
     private boolean full;
     private boolean disconnected;
     private int timesReady;
+    private Runnable whenSent = () -> {};
+    private MethodDescriptor.MethodType type = MethodDescriptor.MethodType.SERVER_STREAMING;
     private Runnable whenReady = () -> {};
 
     Stream() {
@@ -69,19 +70,15 @@ class UntakenResponsesTest {
 
     Stream(Account account) {
       this.account = account;
-      transport =
-          untaken.interceptCall(
+      client = responses.new Recipient(() -> account, "test", Outlet.of(this));
+      served =
+          new StreamWindow<>(
               this,
-              new Metadata(),
-              (call, headers) -> {
-                served = call;
-                return new ServerCall.Listener<>() {
-                  @Override
-                  public void onReady() {
-                    timesReady++;
-                    whenReady.run();
-                  }
-                };
+              client,
+              new Semaphore(0),
+              () -> {
+                timesReady++;
+                whenReady.run();
               });
     }
 
@@ -104,12 +101,13 @@ class UntakenResponsesTest {
 
     void take() {
       full = false;
-      transport.onReady();
+      served.taken();
     }
 
     @Override
     public void sendMessage(SnapshotResponse message) {
       full = true;
+      whenSent.run();
     }
 
     @Override
@@ -129,7 +127,7 @@ class UntakenResponsesTest {
 
     private void disconnect() {
       disconnected = true;
-      transport.onCancel();
+      client.close();
     }
 
     @Override
@@ -139,11 +137,13 @@ class UntakenResponsesTest {
     public void sendHeaders(Metadata headers) {}
 
     @Override
-    public void close(Status status, Metadata trailers) {}
+    public void close(Status status, Metadata trailers) {
+      closes.add(status.getCode());
+    }
 
     @Override
     public MethodDescriptor<SnapshotRequest, SnapshotResponse> getMethodDescriptor() {
-      return MaintenanceGrpc.getSnapshotMethod();
+      return MaintenanceGrpc.getSnapshotMethod().toBuilder().setType(type).build();
     }
   }
 
@@ -159,34 +159,77 @@ class UntakenResponsesTest {
   }
 
   /** Returns true if a unary call gets the memory for a reply that fills the pool. */
-  private static boolean admits(Deliveries all, Stream call, MessageLite request) {
-    FakeNode node = new FakeNode();
-    var known =
-        new Callers(
-            node.auth(),
-            node.auth(),
-            node.store(),
-            new Accounts(),
-            Currency.ALWAYS,
-            false,
-            AuditLog.OFF);
-    var method =
-        new ServedMethod(
-            "test",
-            known,
-            () -> false,
-            () -> true,
-            ReceiveLimit.of(1, MemoryPool.of(1)),
-            Duration.ZERO,
-            new CallMetrics(new PrometheusRegistry()).method(call.getMethodDescriptor()));
-    Recipient recipient = new Recipient(call, () -> call.account);
-    recipient.requested(request);
-    return new Delivery<>(method, call, all, recipient).admit(BYTES_MAX);
+  @SuppressWarnings("unchecked") // the stream never sees the request
+  private static boolean admits(TestMethods all, Stream stream, MessageLite request) {
+    stream.type = MethodDescriptor.MethodType.UNARY;
+    var reply = CompletableFuture.completedFuture(OpenResponse.of(LARGE));
+    var call = (ServerCall<MessageLite, SnapshotResponse>) (ServerCall<?, ?>) stream;
+    var listener =
+        new UnaryMethod<>(
+                all.served(call.getMethodDescriptor()),
+                call,
+                new Metadata(),
+                own -> (caller, message, timeout) -> reply)
+            .start();
+    listener.onMessage(request);
+    listener.onHalfClose();
+    return stream.full;
+  }
+
+  private TestMethods methods(int replyBytes) {
+    return new TestMethods(
+        MemoryPool.of(BYTES_MAX), new UnreadResponses(MemoryPool.of(replyBytes), later::add));
+  }
+
+  @Test
+  void aCallIsClosedAlsoIfItsClientLeavesDuringTheReply() {
+    try (TestMethods all = methods(LARGE.getSerializedSize())) {
+      Stream leaving = new Stream();
+      leaving.whenSent = leaving::disconnect;
+      assertTrue(admits(all, leaving, LeaseLeasesRequest.getDefaultInstance()));
+      assertEquals(List.of(Status.Code.CANCELLED), leaving.closes);
+    }
+  }
+
+  @Test
+  void aServedStreamHoldsEachResponseUntilItIsTakenOrItsClientLeaves() {
+    try (TestMethods all = new TestMethods(MemoryPool.of(BYTES_MAX), responses)) {
+      Stream stream = new Stream();
+      var listener =
+          new ServerStreamMethod<SnapshotRequest, SnapshotResponse>(
+                  all.served(stream.getMethodDescriptor()),
+                  stream,
+                  new Metadata(),
+                  (caller, call, request) -> room -> CompletableFuture.completedFuture(LARGE),
+                  any -> false)
+              .start();
+      listener.onMessage(SnapshotRequest.getDefaultInstance());
+      listener.onHalfClose();
+      long ofOne = pool.bytes();
+      assertTrue(ofOne > BYTES_MAX);
+
+      stream.full = false;
+      listener.onReady();
+      assertTrue(stream.full, "the next response is sent");
+      assertEquals(ofOne, pool.bytes());
+
+      stream.disconnect();
+      listener.onCancel();
+      assertEquals(0, pool.bytes());
+    }
+  }
+
+  @Test
+  void aResponseToAClientThatHasLeftHoldsNothing() {
+    Stream leaving = new Stream().holding(1000);
+    leaving.whenSent = leaving::disconnect;
+    leaving.served.sendMessage(LARGE);
+    assertEquals(0, pool.bytes());
   }
 
   @Test
   void anExecutedWriteIsNeverRefusedForTheMemoryOfItsReply() {
-    try (Deliveries all = new Deliveries(MemoryPool.of(0), later::add)) {
+    try (TestMethods all = methods(0)) {
       TxnRequest.Builder txn = TxnRequest.newBuilder();
       assertFalse(admits(all, new Stream(), txn.build()));
       txn.addSuccessBuilder().setRequestPut(PutRequest.getDefaultInstance());
@@ -196,7 +239,7 @@ class UntakenResponsesTest {
 
   @Test
   void anUnreadReplyEndsWhenAnotherIsRefused() {
-    try (Deliveries all = new Deliveries(MemoryPool.of(BYTES_MAX), later::add)) {
+    try (TestMethods all = methods(LARGE.getSerializedSize())) {
       Stream idle = new Stream();
       assertTrue(admits(all, idle, LeaseLeasesRequest.getDefaultInstance()));
       assertFalse(admits(all, new Stream(), LeaseLeasesRequest.getDefaultInstance()));
@@ -230,8 +273,8 @@ class UntakenResponsesTest {
     Stream paused = new Stream();
     assertFalse(paused.served.isReady());
 
-    assertTrue(isStalled(UntakenResponses.readerOf(unread.served)));
-    assertFalse(isStalled(UntakenResponses.readerOf(paused.served)));
+    assertTrue(isStalled(unread.served));
+    assertFalse(isStalled(paused.served));
   }
 
   @Test

@@ -182,6 +182,8 @@ final class RaftNodeCrashTest {
   @EveryEngine
   void aLogThatEndsBeforeTheStoreNeedsAMarkThatKnowsNoLaterEntry(String engine) throws Exception {
     try (Node node = startReady(options(directory(), engine))) {
+      // Only the table of members shows that no other member relies on the damaged entry.
+      Nodes.get(node.ready());
       for (int i = 0; i < WRITES; i++) {
         put(node, "k" + i, "value " + i);
       }

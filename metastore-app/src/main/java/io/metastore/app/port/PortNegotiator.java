@@ -170,9 +170,13 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
       Runnable firstCall = clients.prepare(ctx.channel(), attributes);
       attributes.set(
           Outlet.KEY, http.configure(ctx.channel(), grpc, servesGrpc && !reserved, firstCall));
+      ctx.channel().config().setAllocator(new SmallHeapBuffers(ctx.alloc()));
       ChannelPipeline pipeline = ctx.pipeline();
       pipeline.addAfter(ctx.name(), null, InternalProtocolNegotiators.grpcNegotiationHandler(grpc));
       pipeline.addAfter(ctx.name(), null, new DataFrameCopier());
+      if (security == null) {
+        pipeline.addBefore(ctx.name(), null, new WriteCoalescer());
+      }
       ctx.fireUserEventTriggered(
           InternalProtocolNegotiationEvent.withAttributes(
               InternalProtocolNegotiationEvent.getDefault(), attributes.build()));

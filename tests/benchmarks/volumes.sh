@@ -3,6 +3,9 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2154  # servers.sh sets root
 
+# Debian has mkfs.ext4 and losetup there, and "su" does not add these folders.
+PATH=$PATH:/usr/sbin:/sbin
+
 # The loop device of each member.
 devices=()
 

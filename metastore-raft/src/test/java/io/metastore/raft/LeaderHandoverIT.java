@@ -4,6 +4,7 @@ import static io.metastore.raft.Nodes.TIMEOUT;
 import static io.metastore.raft.Nodes.get;
 import static io.metastore.raft.Nodes.put;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.raft.ratis.RatisMembership;
 import io.metastore.raft.ratis.RatisServer;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -53,6 +55,81 @@ class LeaderHandoverIT {
                   .transfer(successor, TIMEOUT)
                   .thenApply(moved -> Thread.holdsLock(leader.division())));
       assertFalse(holds);
+    }
+  }
+
+  @Test
+  void theTimeoutOfAFinishedTransferDoesNotEndTheNextOne() throws Exception {
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 3)) {
+      cluster.awaitPublished();
+      String leads = cluster.leader();
+      String refuses = cluster.other(leads);
+      RaftNode leader = (RaftNode) cluster.node(leads);
+      RaftNode stopping = (RaftNode) cluster.node(refuses);
+      Node successor = cluster.node(cluster.other(leads, refuses));
+      RatisMembership log = new RatisMembership(leader.replication.ratis());
+      stopping.replication.ratis().retire();
+
+      Duration brief = Duration.ofMillis(500);
+      CompletableFuture<Boolean> next;
+      try (HeldMember slow = HeldMember.at(HeldMember.ASKED_TO_STAND, successor, () -> true)) {
+        assertFalse(get(log.transfer(stopping.consensus().memberId(), brief)));
+        next = log.transfer(successor.consensus().memberId(), TIMEOUT);
+        get(leader.timer.delay(brief.multipliedBy(2)));
+        TestCluster.until("the successor is asked", () -> slow.times() > 0);
+        assertFalse(next.isDone());
+      }
+      assertTrue(get(next));
+    }
+  }
+
+  @Test
+  void aTransferIsJoinedForTheSameVoterAndRefusedForAnother() throws Exception {
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 3)) {
+      cluster.awaitPublished();
+      String leads = cluster.leader();
+      String follows = cluster.other(leads);
+      Node successor = cluster.node(follows);
+      long id = successor.consensus().memberId();
+      long other = cluster.node(cluster.other(leads, follows)).consensus().memberId();
+      var log = new RatisMembership(((RaftNode) cluster.node(leads)).replication.ratis());
+
+      CompletableFuture<Boolean> first;
+      CompletableFuture<Boolean> joined;
+      try (HeldMember slow = HeldMember.at(HeldMember.ASKED_TO_STAND, successor, () -> true)) {
+        first = log.transfer(id, TIMEOUT);
+        TestCluster.until("the successor is asked", () -> slow.times() > 0);
+        joined = log.transfer(id, TIMEOUT);
+        assertFalse(get(log.transfer(other, TIMEOUT)));
+      }
+      assertTrue(get(first));
+      assertTrue(get(joined));
+    }
+  }
+
+  @Test
+  void aNewLeaderHandsOverBeforeItHasAppliedItsLog() throws Exception {
+    var disk = new AtomicReference<>(CompletableFuture.completedFuture(true));
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 3)) {
+      RaftNode first = (RaftNode) cluster.node(cluster.leader());
+      String name = cluster.follower();
+      cluster.stop(name);
+      var provider = new HookedProvider("memory", commit -> disk.get().join(), () -> {});
+      RaftNode slow = (RaftNode) cluster.start(name, provider);
+      cluster.awaitReady();
+      cluster.awaitPublished();
+      RatisMembership log = new RatisMembership(slow.replication.ratis());
+
+      disk.set(new CompletableFuture<>());
+      try {
+        long id = slow.consensus().memberId();
+        assertTrue(get(new RatisMembership(first.replication.ratis()).transfer(id, TIMEOUT)));
+        TestCluster.until("its first entry is committed", () -> log.configuration().settled());
+        assertFalse(log.isLeaderReady());
+        assertTrue(get(log.transfer(first.consensus().memberId(), TIMEOUT)));
+      } finally {
+        disk.get().complete(true);
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 package io.metastore.raft.ratis;
 
 import io.metastore.core.message.Member;
+import io.metastore.core.task.ScopeTimer;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.log.Followers;
@@ -34,6 +35,7 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.impl.LeaderTransfer;
 import org.apache.ratis.server.impl.StateMachineUpdater;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -266,12 +268,12 @@ public final class RatisMembership implements ClusterLog {
             calls.incrementAndGet(),
             RatisIds.peer(transferee),
             timeout.toMillis());
-    CompletableFuture<RaftClientReply> reply;
-    try {
-      reply = ratis.server().transferLeadershipAsync(request);
-    } catch (IOException e) {
-      reply = CompletableFuture.failedFuture(e);
-    }
+    ScopeTimer timer = ratis.peers().settings().timer();
+    CompletableFuture<RaftClientReply> reply =
+        LeaderTransfer.begin(
+            ratis.division(),
+            request,
+            end -> timer.runAfter(timeout, /* cancellation= */ new CompletableFuture<>(), end));
     // Ratis completes it under the monitor that a further transfer waits for.
     return reply.handleAsync(
         (answer, failure) -> {
@@ -284,6 +286,6 @@ public final class RatisMembership implements ClusterLog {
           }
           return moved;
         },
-        ratis.peers().settings().timer());
+        timer);
   }
 }

@@ -24,6 +24,7 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.impl.Candidacy;
+import org.apache.ratis.server.impl.LeaderTransfer;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,7 +77,7 @@ public final class ElectionRequests {
     } catch (IOException e) {
       // After a silence, the transfer under way may be a later one.
       if (!(e.getCause() instanceof TimeoutException)) {
-        Candidacy.endTransfer(
+        LeaderTransfer.refused(
             peers.division(), RaftPeerId.valueOf(request.getServerRequest().getReplyId()), e);
       }
       throw e;

@@ -17,6 +17,7 @@ public final class FakeWatchStream implements ServedWatchStream {
   private final AtomicBoolean over = new AtomicBoolean();
   private final AtomicInteger ends = new AtomicInteger();
   private volatile boolean closed;
+  private volatile boolean broken; // never reset
 
   FakeWatchStream(WatchReceiver receiver, Supplier<ResponseHeader> header) {
     this.receiver = receiver;
@@ -25,6 +26,9 @@ public final class FakeWatchStream implements ServedWatchStream {
 
   @Override
   public void request(WatchRequest request, String denied) {
+    if (broken) {
+      throw new IllegalStateException("of this test");
+    }
     receiver.send(WatchResponse.newBuilder().setHeader(header.get()).setCreated(true).build());
     receiver.readyForRequest();
   }
@@ -44,6 +48,11 @@ public final class FakeWatchStream implements ServedWatchStream {
   public void close() {
     over.set(true);
     closed = true;
+  }
+
+  /** Makes all further requests throw, as a bug would. */
+  public void breakDown() {
+    broken = true;
   }
 
   /** Returns true if the client has ended the stream. */

@@ -16,6 +16,7 @@ import java.util.concurrent.Semaphore;
 /** Methods without a server, whose memory the test chooses. */
 final class TestMethods implements AutoCloseable {
   final OpenStreams streams = new OpenStreams(() -> true, Duration.ofMinutes(1));
+  final PrometheusRegistry registry = new PrometheusRegistry();
   private final TaskScope transfers = TaskScope.openIndependent("transfers");
   private final Methods methods;
 
@@ -33,7 +34,7 @@ final class TestMethods implements AutoCloseable {
     var requests = new IncomingRequests(0, input, input);
     var resources =
         new CallResources(requests, output, output, new Semaphore(0), streams, transfers);
-    var metrics = new CallMetrics(new PrometheusRegistry());
+    var metrics = new CallMetrics(registry);
     methods =
         new Methods(
             callers, () -> false, () -> true, resources, Duration.ofMinutes(1), metrics, Map.of());

@@ -11,12 +11,14 @@ import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.app.FakeNode;
+import io.metastore.app.FakeWatchStream;
 import io.metastore.app.TestServer;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
 import io.metastore.app.server.Server;
 import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.WatchCreateRequest;
+import io.metastore.core.message.WatchProgressRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.testkit.Await;
 import java.time.Duration;
@@ -76,6 +78,22 @@ final class WatchMethodTest {
     assertTrue(client.next().getCreated());
     client.close();
     Await.until("the stream is closed", () -> server.node().store().streams().element().isClosed());
+  }
+
+  @Test
+  void aStreamThatEndsWithAnInternalErrorIsForgotten() throws Exception {
+    try (WatchClient client = WatchClient.open(WatchGrpc.newStub(channel))) {
+      client.send(WATCH);
+      assertTrue(client.next().getCreated());
+      FakeWatchStream stream = server.node().store().streams().element();
+      stream.breakDown();
+
+      var progress = WatchProgressRequest.getDefaultInstance();
+      client.send(WatchRequest.newBuilder().setProgressRequest(progress).build());
+
+      assertEquals(Status.Code.UNKNOWN, client.awaitStatus().getCode());
+      Await.until("the stream is closed", stream::isClosed);
+    }
   }
 
   @Test

@@ -228,6 +228,15 @@ class UnreadResponsesTest {
   }
 
   @Test
+  void aStreamThatHasEndedDoesNotWaitForRoom() {
+    new Stream().holding(BYTES_MAX);
+    Stream ended = new Stream();
+    ended.disconnect();
+    assertFalse(ended.served.isReady());
+    assertTrue(later.isEmpty(), "no slow reader loses its stream for it");
+  }
+
+  @Test
   void anExecutedWriteIsNeverRefusedForTheMemoryOfItsReply() {
     try (TestMethods all = methods(0)) {
       TxnRequest.Builder txn = TxnRequest.newBuilder();

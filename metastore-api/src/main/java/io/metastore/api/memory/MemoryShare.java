@@ -62,7 +62,7 @@ public enum MemoryShare {
 
   /** Direct buffers that the pools borrow. */
   COMMON_NETWORK(Area.NETWORK, "common_network", 40, 40),
-  /** Requests over gRPC that have arrived in part. */
+  /** Requests over gRPC that are not decoded yet. */
   REQUESTS(Area.NETWORK, "requests", 8, 32),
   /** Replies other than lists that clients have not received. */
   UNSENT_REPLIES(Area.NETWORK, "replies", 4, 32),

@@ -28,8 +28,8 @@ final class IncomingRequests extends ServerStreamTracer.Factory {
   /**
    * Creates the limits.
    *
-   * @param arriving direct memory of the requests that are partly received
-   * @param messages heap of the complete ones
+   * @param arriving direct memory of the requests that are not decoded yet
+   * @param messages heap of the decoded ones
    */
   IncomingRequests(int requestBytesMax, MemoryPool arriving, MemoryPool messages) {
     this.bytesMax = requestBytesMax + OVERHEAD_BYTES;

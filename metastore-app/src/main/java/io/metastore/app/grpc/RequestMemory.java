@@ -37,6 +37,7 @@ final class RequestMemory extends ServerStreamTracer implements AutoCloseable {
   private final Part arriving;
   private final Part message;
   private long arrivedBytes; // belongs to the event loop
+  private boolean takesOneRequest; // set before the first request
   // Both are set before the first request. gRPC's health service sets neither.
   private Flow flow = Ticket.MEMBER.flow();
   private @Nullable Runnable refusal;
@@ -66,6 +67,11 @@ final class RequestMemory extends ServerStreamTracer implements AutoCloseable {
     return context.withValue(TRACER, this);
   }
 
+  @Override
+  public void serverCallStarted(ServerCallInfo<?, ?> call) {
+    takesOneRequest = call.getMethodDescriptor().getType().clientSendsOneMessage();
+  }
+
   /** A client can begin any number of requests. At the limit, one is refused when more arrives. */
   @Override
   public void inboundWireSize(long more) {
@@ -80,8 +86,18 @@ final class RequestMemory extends ServerStreamTracer implements AutoCloseable {
     }
   }
 
+  /**
+   * gRPC keeps the only request of a call undecoded until its client half-closes. So that request
+   * counts until {@link #admit}. A request to the health service counts until its call ends.
+   */
   @Override
   public void inboundMessageRead(int number, long wireBytes, long uncompressedBytes) {
+    if (!takesOneRequest) {
+      freeArrived();
+    }
+  }
+
+  private void freeArrived() {
     arrivedBytes = 0;
     arriving.memory.resize(0);
     arriving.charge();
@@ -142,6 +158,7 @@ final class RequestMemory extends ServerStreamTracer implements AutoCloseable {
 
   /** Reserves the memory of a complete request. Returns the reason to refuse it, or null. */
   @Nullable ErrorCode admit(MessageLite request) {
+    freeArrived();
     MemoryPool pool = message.memory.pool();
     long objects =
         request instanceof TxnRequest txn

@@ -37,7 +37,7 @@ final class LeaderTransfers {
   /** Offers the leadership to one voter. Returns false if the voter does not lead in time. */
   boolean to(long voter, Deadline deadline) throws InterruptedException {
     try {
-      // Ratis refuses a transfer while the configuration changes.
+      // No transfer begins while the configuration changes.
       deadline.until(() -> log.configuration().settled());
       long millis = Math.min(deadline.left().toMillis(), TRANSFER_MAX.toMillis());
       return millis > 0 && deadline.await(log.transfer(voter, Duration.ofMillis(millis)));

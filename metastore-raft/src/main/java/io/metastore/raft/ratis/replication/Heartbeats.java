@@ -132,8 +132,8 @@ public final class Heartbeats {
 
   /**
    * Returns true if this member was elected and cannot apply the log, because a disk stalls or its
-   * store is being replaced. Ratis transfers no leadership before its first entry is applied, so
-   * the leader falls silent, and the others elect a new one.
+   * store is being replaced. A transfer of the leadership needs a committed first entry, which may
+   * never come. So the leader falls silent, and the others elect a new one.
    */
   private boolean isStuck() {
     if (peers.settings().electable().getAsBoolean()

@@ -7,7 +7,7 @@
  * sends its responses, and ends it. {@code ServedMethod} has the checks and counters of a method.
  *
  * <p>Calls arrive on an event loop. The thread that completes the store's future sends the
- * response, so no thread waits.
+ * response, so no thread waits for the store.
  */
 @NullMarked
 package io.metastore.app.grpc;

@@ -122,6 +122,7 @@ class LeaderHandoverIT {
 
       disk.set(new CompletableFuture<>());
       try {
+        put(first, "k", "v");
         long id = slow.consensus().memberId();
         assertTrue(get(new RatisMembership(first.replication.ratis()).transfer(id, TIMEOUT)));
         TestCluster.until("its first entry is committed", () -> log.configuration().settled());

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Transfers of the leadership that the target does not take. */
+/** Transfers of the leadership that the target takes late or never. */
 class MoveLeaderIT {
   @TempDir private Path temp;
 
@@ -48,6 +48,32 @@ class MoveLeaderIT {
       ExecutionException late = assertThrows(ExecutionException.class, () -> get(brief));
       assertEquals(
           ErrorCode.TIMEOUT, assertInstanceOf(MetastoreException.class, late.getCause()).code());
+    }
+  }
+
+  @Test
+  void theTransferToASilentTargetBeginsWhenItAnswersAgain() throws Exception {
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 3)) {
+      cluster.awaitPublished();
+      String leads = cluster.leader();
+      RaftNode leader = (RaftNode) cluster.node(leads);
+      String down = cluster.other(leads);
+      long target = cluster.node(down).consensus().memberId();
+      cluster.stop(down);
+      TestCluster.until(
+          "the target is silent",
+          () ->
+              !leader.replication.ratis().followers().isActive(target, TestCluster.LONG_ELECTION));
+
+      MoveLeaderRequest move = MoveLeaderRequest.newBuilder().setTargetID(target).build();
+      CompletableFuture<MoveLeaderResponse> waiting = leader.cluster().moveLeader(move, TIMEOUT);
+      get(leader.timer.delay(Duration.ofMillis(200)));
+      // This write would wait until a transfer that has begun is given up.
+      put(leader, "k", "v");
+      cluster.start(down);
+
+      get(waiting);
+      assertEquals(down, cluster.leader());
     }
   }
 }

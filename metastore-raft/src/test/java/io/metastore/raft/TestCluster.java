@@ -44,7 +44,7 @@ public final class TestCluster implements AutoCloseable {
   static final Duration ELECTION = Duration.ofMillis(300);
 
   /** Election timeout that outlasts the usual pauses of a busy machine. */
-  private static final Duration LONG_ELECTION = Duration.ofSeconds(3);
+  static final Duration LONG_ELECTION = Duration.ofSeconds(3);
 
   /** Short, so that every test also shows that its members do not differ. */
   private static final Duration COMPARISON = Duration.ofMillis(100);

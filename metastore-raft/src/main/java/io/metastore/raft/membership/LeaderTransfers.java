@@ -34,6 +34,11 @@ final class LeaderTransfers {
     this.electionTimeout = electionTimeout;
   }
 
+  /** Returns true if a member is another voter that has answered within an election timeout. */
+  boolean isActiveVoter(long member) {
+    return log.configuration().isVoter(member) && log.followers().isActive(member, electionTimeout);
+  }
+
   /** Offers the leadership to one voter. Returns false if the voter does not lead in time. */
   boolean to(long voter, Deadline deadline) throws InterruptedException {
     try {

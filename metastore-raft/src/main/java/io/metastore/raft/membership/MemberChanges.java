@@ -193,9 +193,10 @@ record MemberChanges(
         .noneMatch(m -> m.getID() == voter && !m.getIsLearner())) {
       throw MetastoreException.of(ErrorCode.BAD_LEADER_TRANSFEREE);
     }
-    deadline.until(() -> log.configuration().isVoter(voter));
-    boolean moved =
-        reconfigurer.exclusively(deadline, end -> reconfigurer.transfers().to(voter, end));
+    LeaderTransfers transfers = reconfigurer.transfers();
+    // Writes and changes of the members go on while the voter is silent.
+    deadline.until(() -> transfers.isActiveVoter(voter) || consensus.status().leaderId() == voter);
+    boolean moved = reconfigurer.exclusively(deadline, end -> transfers.to(voter, end));
     // A slow voter may still win its election after the transfer was given up.
     deadline.until(() -> moved || consensus.status().leaderId() == voter);
   }

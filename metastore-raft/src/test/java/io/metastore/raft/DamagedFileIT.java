@@ -3,6 +3,7 @@ package io.metastore.raft;
 import static io.metastore.raft.Nodes.TIMEOUT;
 import static io.metastore.raft.Nodes.get;
 import static io.metastore.raft.Nodes.put;
+import static io.metastore.raft.Nodes.settle;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,11 +12,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.StorageException;
-import io.metastore.core.keyindex.KeyIndexPass;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.MemberReport;
 import io.metastore.core.message.RangeRequest;
-import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.Failures;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.apply.StoreDamage;
@@ -64,28 +63,9 @@ final class DamagedFileIT {
               Base64.getEncoder().encodeToString(value));
     }
     for (Node node : cluster.nodes()) {
-      settle((RaftNode) node, revision);
+      settle(node, revision);
     }
     return cluster;
-  }
-
-  /** Leaves all keys in a file that is not cached, and that no task is going to read or merge. */
-  private static void settle(RaftNode node, long revision) throws Exception {
-    TestCluster.until(
-        "the keys are applied and indexed",
-        () -> {
-          try (PublishedView view = node.views.acquire()) {
-            return view.state().revision() >= revision
-                && KeyIndexPass.next(view, 1, 0, KeyIndexPass.Limits.DEFAULT).isEmpty();
-          }
-        });
-    Nodes.flushAndPurge(node);
-    get(node.engine.reclaimSpace());
-    TestCluster.until(
-        "the end of all merges",
-        () ->
-            Stream.of("pending_compactions", "running_compactions")
-                .allMatch(figure -> node.storageStatistics().getOrDefault(figure, 1L) == 0));
   }
 
   private static Path flipBit(TestCluster cluster, String name, String kind) throws IOException {
@@ -245,7 +225,7 @@ final class DamagedFileIT {
       assertEquals(merge ? 23 : 3, Nodes.keys(cluster.node(name)).size());
       assertFalse(Files.exists(cluster.data(name).resolve("damaged-store")));
       // The background tasks work on the new store.
-      settle((RaftNode) cluster.node(name), put(other, "c", "indexed"));
+      settle(cluster.node(name), put(other, "c", "indexed"));
     }
   }
 

@@ -3,6 +3,7 @@ package io.metastore.raft;
 import static io.metastore.raft.Nodes.TIMEOUT;
 import static io.metastore.raft.Nodes.get;
 import static io.metastore.raft.Nodes.put;
+import static io.metastore.raft.Nodes.settle;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -51,16 +52,6 @@ class DamagedStoreIT {
     return Stream.of(large).max(Comparator.naturalOrder()).orElseThrow().toPath();
   }
 
-  /** Returns the data file of a running member. After a start, RocksDB may write it anew. */
-  private static Path settledFile(Node node, Path directory) throws InterruptedException {
-    TestCluster.until(
-        "the end of all merges",
-        () ->
-            Stream.of("pending_compactions", "running_compactions")
-                .allMatch(name -> node.storageStatistics().getOrDefault(name, 1L) == 0));
-    return dataFile(directory);
-  }
-
   /**
    * Changes a byte in every kilobyte, except at the end, where the engine would notice it when it
    * opens the file.
@@ -82,14 +73,15 @@ class DamagedStoreIT {
   void damagedMemberStopsNamingItsFileAndIsRebuiltFromItsPeers(boolean running) throws Exception {
     try (TestCluster cluster = TestCluster.start(temp, "rocksdb", 3)) {
       Node through = cluster.node(cluster.leader());
+      long revision = 0;
       for (int n = 0; n < KEYS; n++) {
-        put(through, "key-" + n, value(n));
+        revision = put(through, "key-" + n, value(n));
       }
       cluster.awaitPublished();
       String name = cluster.follower();
       long id = cluster.node(name).consensus().memberId();
-      // A follower may lag, and then its file would lack the records.
-      assertTrue(cluster.node(name).awaitReady(TIMEOUT));
+      // Otherwise the key indexer would read the intact records into the cache after the start.
+      settle(cluster.node(name), revision);
       cluster.stop(name);
       Path file = dataFile(cluster.data(name));
       if (!running) {
@@ -102,11 +94,13 @@ class DamagedStoreIT {
       Node damaged = cluster.start(name);
       if (running) {
         assertTrue(damaged.awaitReady(TIMEOUT));
-        file = settledFile(damaged, cluster.data(name));
+        // After a start, RocksDB may write the file anew.
+        settle(damaged, revision);
+        file = dataFile(cluster.data(name));
         damage(file);
       }
       // The put reads the damaged record that it replaces.
-      put(cluster.node(cluster.leader()), "key-7", "new");
+      put(cluster.node(cluster.other(name)), "key-7", "new");
       ExecutionException end =
           assertThrows(
               ExecutionException.class,

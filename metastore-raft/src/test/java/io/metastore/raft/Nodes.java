@@ -8,6 +8,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.keyindex.KeyIndexPass;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberListRequest;
@@ -16,6 +17,7 @@ import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
+import io.metastore.core.mvcc.PublishedView;
 import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.MaintenanceOptions;
@@ -38,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Factory and client for nodes in tests that are the only member of their cluster. */
 public final class Nodes {
@@ -247,6 +250,26 @@ public final class Nodes {
     RaftNode member = (RaftNode) node;
     member.upkeep.flusher().flush();
     member.replication.log().purge(member.upkeep.flusher().flushed().appliedIndex());
+  }
+
+  /** Leaves all keys in a file that is not cached, and that no task is going to read or merge. */
+  static void settle(Node node, long revision) throws Exception {
+    RaftNode member = (RaftNode) node;
+    TestCluster.until(
+        "the keys are applied and indexed",
+        () -> {
+          try (PublishedView view = member.views.acquire()) {
+            return view.state().revision() >= revision
+                && KeyIndexPass.next(view, 1, 0, KeyIndexPass.Limits.DEFAULT).isEmpty();
+          }
+        });
+    flushAndPurge(node);
+    get(member.engine.reclaimSpace());
+    TestCluster.until(
+        "the end of all merges",
+        () ->
+            Stream.of("pending_compactions", "running_compactions")
+                .allMatch(figure -> node.storageStatistics().getOrDefault(figure, 1L) == 0));
   }
 
   /** Returns the index of the last entry in a node's store. */

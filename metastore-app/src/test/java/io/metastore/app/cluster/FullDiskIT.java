@@ -100,7 +100,7 @@ final class FullDiskIT {
 
       server.awaitLine("replaced store deleted");
       assertFalse(Files.exists(kept));
-      assertFalse(server.output().contains("NOSPACE refuses"), server.output());
+      assertFalse(server.errors().contains("NOSPACE refuses"), server.errors());
     }
   }
 

@@ -30,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,7 +90,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   // The stage submits one batch at a time.
   private long lastNumber;
   // Description for clients of the failure that ends the member.
-  private volatile @Nullable String memberFailure;
+  private final AtomicReference<@Nullable String> memberFailure = new AtomicReference<>();
 
   /**
    * Creates a proposer without starting it.
@@ -276,7 +277,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   }
 
   private MetastoreException failure(ErrorCode code) {
-    String reason = memberFailure;
+    String reason = memberFailure.get();
     if (reason == null) {
       return MetastoreException.of(code);
     }
@@ -343,7 +344,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
    * @throws InterruptedException if interrupted while waiting; the rest then stays open
    */
   public void close() throws InterruptedException {
-    if (memberFailure != null) {
+    if (memberFailure.get() != null) {
       return;
     }
     queue.close();
@@ -380,10 +381,11 @@ public final class Proposer implements Consensus.Log, LocalProposals {
    * Fails all waiting and all further proposals at once, because the member has failed. Clients
    * must get the reason before their connections end.
    *
-   * @param reason description of the failure for clients
+   * @param reason description of the failure for clients. The first one stays, because later
+   *     failures are usually its consequences
    */
   public void abandon(String reason) {
-    memberFailure = reason;
+    memberFailure.compareAndSet(null, reason);
     closing.countDown();
     failRest();
   }

@@ -166,6 +166,17 @@ final class ProposerOutcomeTest {
     proposer.close();
   }
 
+  @Test
+  void aLaterFailureDoesNotHideWhyTheMemberHasStopped() throws Exception {
+    Proposer proposer = started(10, LONG);
+    proposer.abandon("its disk is full");
+    proposer.abandon("it failed");
+    assertFailsWith(
+        UnavailableException.class,
+        "etcdserver: server stopped: its disk is full",
+        proposer.propose(proposal("a"), LONG));
+  }
+
   private static void assertFailsWith(
       Class<? extends MetastoreException> kind, String text, CompletableFuture<?> outcome) {
     ExecutionException thrown = assertThrows(ExecutionException.class, () -> Nodes.get(outcome));

@@ -58,14 +58,10 @@ class MoveLeaderIT {
       String leads = cluster.leader();
       RaftNode leader = (RaftNode) cluster.node(leads);
       String down = cluster.other(leads);
-      long target = cluster.node(down).consensus().memberId();
+      MoveLeaderRequest move = moveTo(cluster.node(down));
       cluster.stop(down);
-      TestCluster.until(
-          "the target is silent",
-          () ->
-              !leader.replication.ratis().followers().isActive(target, TestCluster.LONG_ELECTION));
+      awaitSilence(leader, move.getTargetID());
 
-      MoveLeaderRequest move = MoveLeaderRequest.newBuilder().setTargetID(target).build();
       CompletableFuture<MoveLeaderResponse> waiting = leader.cluster().moveLeader(move, TIMEOUT);
       get(leader.timer.delay(Duration.ofMillis(200)));
       // This write would wait until a transfer that has begun is given up.
@@ -75,5 +71,40 @@ class MoveLeaderIT {
       get(waiting);
       assertEquals(down, cluster.leader());
     }
+  }
+
+  @Test
+  void aWaitingMoveDoesNotUndoALaterOne() throws Exception {
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 3)) {
+      cluster.awaitPublished();
+      String leads = cluster.leader();
+      RaftNode leader = (RaftNode) cluster.node(leads);
+      String down = cluster.other(leads);
+      Node third = cluster.node(cluster.other(leads, down));
+      MoveLeaderRequest move = moveTo(cluster.node(down));
+      cluster.stop(down);
+      awaitSilence(leader, move.getTargetID());
+
+      CompletableFuture<MoveLeaderResponse> waiting =
+          leader.cluster().moveLeader(move, Duration.ofSeconds(7));
+      put(third, "k", "before");
+      get(leader.cluster().moveLeader(moveTo(third), TIMEOUT));
+      put(leader, "k", "between");
+      get(third.cluster().moveLeader(moveTo(leader), TIMEOUT));
+      cluster.start(down);
+
+      assertThrows(ExecutionException.class, () -> get(waiting));
+      assertEquals(leads, cluster.leader());
+    }
+  }
+
+  private static MoveLeaderRequest moveTo(Node target) {
+    return MoveLeaderRequest.newBuilder().setTargetID(target.consensus().memberId()).build();
+  }
+
+  private static void awaitSilence(RaftNode leader, long target) throws InterruptedException {
+    TestCluster.until(
+        "the target is silent",
+        () -> !leader.replication.ratis().followers().isActive(target, TestCluster.LONG_ELECTION));
   }
 }

@@ -186,7 +186,8 @@ record MemberChanges(
 
   /** Hands the leadership to a voter, and waits until that voter leads. */
   void moveLeader(long voter, Deadline deadline) throws InterruptedException {
-    if (!consensus.status().isLeader()) {
+    long term = consensus.status().term();
+    if (!leads(term)) {
       throw MetastoreException.of(ErrorCode.NOT_LEADER);
     }
     if (members.tableOrFounders().stream()
@@ -196,7 +197,9 @@ record MemberChanges(
     LeaderTransfers transfers = reconfigurer.transfers();
     // Writes and changes of the members go on while the voter is silent.
     deadline.until(() -> transfers.isActiveVoter(voter) || consensus.status().leaderId() == voter);
-    boolean moved = reconfigurer.exclusively(deadline, end -> transfers.to(voter, end));
+    // In a later term, this transfer could undo a newer one.
+    boolean moved =
+        reconfigurer.exclusively(deadline, end -> leads(term) && transfers.to(voter, end));
     // A slow voter may still win its election after the transfer was given up.
     deadline.until(() -> moved || consensus.status().leaderId() == voter);
   }

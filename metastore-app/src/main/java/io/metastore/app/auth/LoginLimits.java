@@ -2,10 +2,13 @@ package io.metastore.app.auth;
 
 import static java.util.stream.Collectors.joining;
 
+import com.google.common.base.Suppliers;
+import com.google.common.base.Ticker;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
+import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
@@ -13,6 +16,7 @@ import io.metastore.app.metrics.LoginMetrics;
 import io.metastore.protocol.logging.LogLine;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -20,6 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,9 +33,17 @@ import org.slf4j.LoggerFactory;
  * able to try many passwords.
  *
  * <p>Each user and each client address may fail a number of times per minute. After that, logins
- * are refused without a look at the password. Wrong passwords from elsewhere must not lock a user
- * out: once a user has logged in from an address, the pair of both has a limit of its own, and the
- * other two do not count for it.
+ * are refused without a look at the password. Failures of others must not lock a user out, so there
+ * are three exceptions:
+ *
+ * <ul>
+ *   <li>A user's limit refuses only addresses at which this user has failed recently. So each
+ *       further address gives a guesser one more try.
+ *   <li>A wrong password that is repeated is no guess, but a client with an old password. It has a
+ *       limit of its own, and counts for nothing else.
+ *   <li>Once a user has logged in from an address, the pair of both has a limit of its own, and
+ *       those of the user and the address do not apply to it.
+ * </ul>
  *
  * <p>Only failures count, not logins that wait. Guesses that are sent at once gain nothing by that:
  * the limit is checked again before each password is, and before its result is told.
@@ -42,6 +55,7 @@ public final class LoginLimits {
 
   private static final Duration WINDOW = Duration.ofMinutes(1);
   private static final Duration PAIR_KNOWN = Duration.ofDays(1);
+  private static final Duration FAILURE_KNOWN = Duration.ofMinutes(10);
   private static final int ENTRIES_MAX = 100_000;
   private static final int NAME_LENGTH_MAX = 64;
 
@@ -52,15 +66,28 @@ public final class LoginLimits {
   private final LongSupplier nanoTime;
   private final LoginMetrics metrics;
 
+  // With a random key, so that no client can choose passwords with the same digest.
+  private final Supplier<HashFunction> digests = Suppliers.memoize(LoginLimits::keyedHash);
+
   // Makes one step of the last check of a login and its count.
   private final ReentrantLock counting = new ReentrantLock();
-  // Each failure moves the time of its user, address or pair ahead by the same share of the window.
+  // Each failure moves the time of its subjects ahead by the same share of the window.
   // A time that lies a whole window ahead is at the limit; one in the past means no failures.
-  private final LoadingCache<String, AtomicLong> failures;
-  private final Cache<String, Boolean> knownPairs =
+  private final LoadingCache<Subject, AtomicLong> failures;
+  // Pairs of a user and an address, and wrong passwords of a user.
+  private final Cache<Subject, Boolean> failedRecently;
+  private final Cache<Subject, Boolean> knownPairs =
       CacheBuilder.newBuilder().maximumSize(ENTRIES_MAX).expireAfterAccess(PAIR_KNOWN).build();
   private final Cache<String, Boolean> warned =
       CacheBuilder.newBuilder().maximumSize(ENTRIES_MAX).expireAfterWrite(WINDOW).build();
+
+  /**
+   * Something whose failures are counted.
+   *
+   * @param name for the log
+   * @param password digest of a password; 0 for the other subjects
+   */
+  private record Subject(String name, long password) {}
 
   /**
    * Creates the limits.
@@ -77,18 +104,39 @@ public final class LoginLimits {
             .maximumSize(ENTRIES_MAX)
             .expireAfterAccess(WINDOW.multipliedBy(2))
             .build(CacheLoader.from(() -> new AtomicLong(nanoTime.getAsLong())));
+    Ticker clock =
+        new Ticker() {
+          @Override
+          public long read() {
+            return nanoTime.getAsLong();
+          }
+        };
+    this.failedRecently =
+        CacheBuilder.newBuilder()
+            .maximumSize(ENTRIES_MAX)
+            .expireAfterWrite(FAILURE_KNOWN)
+            .ticker(clock)
+            .build();
+  }
+
+  private static HashFunction keyedHash() {
+    SecureRandom random = new SecureRandom();
+    return Hashing.sipHash24(random.nextLong(), random.nextLong());
   }
 
   /** Login under way. */
   public final class Login {
-    private final String user;
-    private final String address;
-    private final String pair;
+    private final Subject user;
+    private final Subject address;
+    private final Subject pair;
+    private final Subject password;
 
-    private Login(String name, InetAddress client) {
-      user = "user " + shortened(name);
-      address = "address " + network(client);
-      pair = user + " at " + address;
+    private Login(String name, String given, InetAddress client) {
+      user = new Subject("user " + shortened(name), 0);
+      address = new Subject("address " + network(client), 0);
+      pair = new Subject(user.name() + " at " + address.name(), 0);
+      long digest = digests.get().hashUnencodedChars(given).asLong();
+      password = new Subject("a wrong password of " + user.name(), digest);
     }
 
     /**
@@ -105,14 +153,11 @@ public final class LoginLimits {
         requireBelowLimit();
         if (right) {
           knownPairs.put(pair, true);
+          // It may have been wrong before the user's password was changed to it.
+          failedRecently.invalidate(password);
+          failures.invalidate(password);
         } else {
-          metrics.failed();
-          long now = nanoTime.getAsLong();
-          for (String key : counted()) {
-            failures
-                .getUnchecked(key)
-                .updateAndGet(time -> Math.max(time - now, 0) + now + failureNanos);
-          }
+          countFailure();
         }
         return right;
       } finally {
@@ -120,16 +165,29 @@ public final class LoginLimits {
       }
     }
 
-    private List<String> counted() {
-      return knownPairs.getIfPresent(pair) == null ? List.of(user, address) : List.of(pair);
+    private void countFailure() {
+      metrics.failed();
+      if (!hasFailed(password)) {
+        (isKnown() ? List.of(pair) : List.of(user, address)).forEach(LoginLimits.this::count);
+        failedRecently.put(pair, true);
+      }
+      count(password);
+      failedRecently.put(password, true);
+    }
+
+    private boolean isKnown() {
+      return knownPairs.getIfPresent(pair) != null;
     }
 
     private void requireBelowLimit() {
-      for (String key : counted()) {
-        if (failures.getUnchecked(key).get() - nanoTime.getAsLong()
-            > WINDOW.toNanos() - failureNanos) {
-          throw refusal(key);
-        }
+      requireRoom(password);
+      if (isKnown()) {
+        requireRoom(pair);
+        return;
+      }
+      requireRoom(address);
+      if (hasFailed(pair)) {
+        requireRoom(user);
       }
     }
   }
@@ -140,10 +198,30 @@ public final class LoginLimits {
    * @param client address from which it comes
    * @throws MetastoreException with {@code REQUEST_TOO_MANY_REQUESTS} after too many failures
    */
-  public Login begin(String user, InetAddress client) {
-    Login login = new Login(user, client);
+  public Login begin(String user, String password, InetAddress client) {
+    Login login = new Login(user, password, client);
     login.requireBelowLimit();
     return login;
+  }
+
+  private boolean hasFailed(Subject subject) {
+    return failedRecently.getIfPresent(subject) != null;
+  }
+
+  /** First tries of addresses pass a full limit. They do not make it last longer. */
+  private void count(Subject subject) {
+    long now = nanoTime.getAsLong();
+    failures
+        .getUnchecked(subject)
+        .updateAndGet(
+            time -> now + Math.min(Math.max(time - now, 0) + failureNanos, WINDOW.toNanos()));
+  }
+
+  private void requireRoom(Subject subject) {
+    AtomicLong time = failures.getIfPresent(subject);
+    if (time != null && time.get() - nanoTime.getAsLong() > WINDOW.toNanos() - failureNanos) {
+      throw refusal(subject.name());
+    }
   }
 
   /** A name may be as long as a request, and is kept and logged even if no user has it. */

@@ -37,7 +37,7 @@ public record Logins(AuthStore auth, Tokens tokens, Passwords passwords, LoginLi
    */
   public CompletableFuture<AuthenticateResponse> login(
       AuthenticateRequest request, InetAddress client, Runnable requireWanted, Duration timeout) {
-    LoginLimits.Login login = limits.begin(request.getName(), client);
+    LoginLimits.Login login = limits.begin(request.getName(), request.getPassword(), client);
     Predicate<byte[]> matches =
         hash -> {
           requireWanted.run();

@@ -11,12 +11,15 @@ import io.metastore.app.metrics.LoginMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 final class LoginLimitsTest {
   private static final int MAX = 6;
 
+  private int guesses;
   private long now = Long.MAX_VALUE - 1; // such a clock may overflow at any time
   private final LoginLimits limits =
       new LoginLimits(MAX, () -> now, new LoginMetrics(new PrometheusRegistry()));
@@ -25,14 +28,28 @@ final class LoginLimitsTest {
     return InetAddress.getByName(text);
   }
 
+  /** Begins a login with a password that no other login has. */
+  private LoginLimits.Login begin(String user, String address) throws Exception {
+    return limits.begin(user, "guess " + ++guesses, address(address));
+  }
+
   private void fail(String user, String address) throws Exception {
-    assertFalse(limits.begin(user, address(address)).verify(() -> false));
+    assertFalse(begin(user, address).verify(() -> false));
   }
 
   private void refused(String user, String address) {
-    MetastoreException refusal =
-        assertThrows(MetastoreException.class, () -> limits.begin(user, address(address)));
+    MetastoreException refusal = assertThrows(MetastoreException.class, () -> begin(user, address));
     assertEquals(ErrorCode.REQUEST_TOO_MANY_REQUESTS, refusal.code());
+  }
+
+  /** Returns true if the password is checked. */
+  private boolean tries(String password, String address, boolean right) throws Exception {
+    try {
+      return limits.begin("app", password, address(address)).verify(() -> right) == right;
+    } catch (MetastoreException e) {
+      assertEquals(ErrorCode.REQUEST_TOO_MANY_REQUESTS, e.code());
+      return false;
+    }
   }
 
   @Test
@@ -40,11 +57,61 @@ final class LoginLimitsTest {
     for (int i = 0; i < MAX; i++) {
       fail("root", "10.0.0." + i);
     }
-    refused("root", "10.0.0.99");
-    fail("alice", "10.0.0.99");
+    refused("root", "10.0.0.1");
+    fail("alice", "10.0.0.1");
     now += Duration.ofMinutes(1).toNanos() / MAX;
-    fail("root", "10.0.0.99");
-    refused("root", "10.0.0.99");
+    fail("root", "10.0.0.1");
+    refused("root", "10.0.0.2");
+  }
+
+  @Test
+  void guessesElsewhereLockNobodyOutAndStaySlow() throws Exception {
+    int addresses = 40;
+    int minutes = 30;
+    int checked = 0;
+    for (int second = 0; second < 60 * minutes; second++) {
+      for (int i = 0; i < addresses; i++) {
+        checked += tries("guess " + ++guesses, "10.0.0." + i, false) ? 1 : 0;
+      }
+      assertTrue(tries("right", "10.1." + second / 256 + "." + second % 256, true));
+      now += Duration.ofSeconds(1).toNanos();
+    }
+    // Each address has one try of its own in ten minutes.
+    assertTrue(checked <= MAX * minutes + addresses * minutes / 10, "checked: " + checked);
+  }
+
+  @Test
+  void oldPasswordLocksOutOnlyItself() throws Exception {
+    int checked = 0;
+    for (int i = 0; i < 200; i++) {
+      checked += tries("old", "10.0.0." + i % 20, false) ? 1 : 0;
+    }
+
+    assertEquals(MAX, checked);
+    for (int i = 0; i < 20; i++) {
+      assertTrue(tries("new", "10.0.0." + i, true));
+    }
+    fail("alice", "10.0.0.0");
+  }
+
+  @Test
+  void passwordThatBecomesRightIsNotLimited() throws Exception {
+    for (int i = 0; i < MAX; i++) {
+      assertTrue(tries("next", "10.0.0.1", false));
+    }
+    now += Duration.ofMinutes(1).toNanos() / MAX;
+
+    for (int i = 0; i < 2 * MAX; i++) {
+      assertTrue(tries("next", "10.0.0." + i, true));
+    }
+  }
+
+  @Test
+  void onePasswordForManyUsersCountsAsGuesses() throws Exception {
+    for (int i = 0; i < MAX; i++) {
+      assertFalse(limits.begin("user" + i, "123456", address("10.0.0.1")).verify(() -> false));
+    }
+    refused("other", "10.0.0.1");
   }
 
   @Test
@@ -59,14 +126,14 @@ final class LoginLimitsTest {
   @Test
   void rightPasswordsAndOtherFailuresDoNotCount() throws Exception {
     for (int i = 0; i < 2 * MAX; i++) {
-      assertTrue(limits.begin("root", address("10.0.0.1")).verify(() -> true));
-      var unused = limits.begin("alice", address("10.0.0.1"));
+      assertTrue(begin("root", "10.0.0.1").verify(() -> true));
+      var unused = begin("alice", "10.0.0.1");
     }
   }
 
   @Test
   void usersCannotBeLockedOutWhereTheyHaveLoggedIn() throws Exception {
-    assertTrue(limits.begin("root", address("10.0.0.1")).verify(() -> true));
+    assertTrue(begin("root", "10.0.0.1").verify(() -> true));
     for (int i = 0; i < MAX; i++) {
       fail("root", "10.0.0.2");
     }
@@ -79,14 +146,15 @@ final class LoginLimitsTest {
 
   @Test
   void loginsUnderWayLearnNothingOnceOthersHaveReachedTheLimit() throws Exception {
-    InetAddress client = address("10.0.0.1");
-    LoginLimits.Login waiting = limits.begin("root", client);
-    LoginLimits.Login running = limits.begin("root", client);
+    LoginLimits.Login waiting = begin("root", "10.0.0.1");
+    LoginLimits.Login running = begin("root", "10.0.0.1");
+    List<LoginLimits.Login> others = new ArrayList<>();
+    for (int i = 0; i < MAX; i++) {
+      others.add(begin("root", "10.0.0.1"));
+    }
     BooleanSupplier overtaken =
         () -> {
-          for (int i = 0; i < MAX; i++) {
-            assertFalse(limits.begin("root", client).verify(() -> false));
-          }
+          others.forEach(other -> assertFalse(other.verify(() -> false)));
           return true;
         };
     BooleanSupplier forbidden =
@@ -102,7 +170,7 @@ final class LoginLimitsTest {
   void zeroMeansNoLimit() throws Exception {
     LoginLimits none = new LoginLimits(0, () -> now, new LoginMetrics(new PrometheusRegistry()));
     for (int i = 0; i < 1000; i++) {
-      assertFalse(none.begin("root", address("10.0.0.1")).verify(() -> false));
+      assertFalse(none.begin("root", "guess", address("10.0.0.1")).verify(() -> false));
     }
   }
 }

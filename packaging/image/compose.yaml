@@ -1,5 +1,5 @@
-# Three members on one machine, without TLS or authentication. Clients on that machine use
-# 127.0.0.1:2379, 127.0.0.1:22379 and 127.0.0.1:32379.
+# Three members on one machine, without TLS. Clients on that machine use 127.0.0.1:2379, 127.0.0.1:22379 and
+# 127.0.0.1:32379. compose.auth.yaml adds authentication, by the setting initial-root-password-file.
 name: metastore
 
 x-member: &member

@@ -80,8 +80,10 @@ tls:
   # Clients need a certificate of the same CA.
   clientAuth: true
 
-# If you enable authentication: a secret with root's password in the key "password". Scaling down needs it.
+# A secret with root's password in the key "password". With authentication on, scaling down needs it.
 rootPasswordSecret: ''
+# A cluster that has never had users turns authentication on, with that password, before it serves a client.
+enableAuthentication: false
 
 # required: at most one member on a node. preferred: members share a node if there are too few.
 antiAffinity: preferred

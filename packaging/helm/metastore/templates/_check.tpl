@@ -20,6 +20,10 @@
 {{- fail "tls.certManager.issuerRef.name is missing" -}}
 {{- end -}}
 
+{{- if and .Values.enableAuthentication (not .Values.rootPasswordSecret) -}}
+{{- fail "enableAuthentication needs rootPasswordSecret" -}}
+{{- end -}}
+
 {{- with dig "limits" "memory" "" (.Values.resources | default dict) -}}
 {{- $limit := toJson . | trimAll "\"" -}}
 {{- $number := regexFind "^[0-9.]+" $limit -}}

@@ -62,6 +62,11 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            {{- if .Values.enableAuthentication }}
+            {{- /* Not a flag, because the manual passes all flags --initial-… to a restore. */}}
+            - name: METASTORE_INITIAL_ROOT_PASSWORD_FILE
+              value: /etc/metastore/root/password
+            {{- end }}
             {{- range .Values.env }}
             - {{ toJson . }}
             {{- end }}
@@ -94,9 +99,22 @@ spec:
             - name: snapshots
               mountPath: /var/backups/metastore
             {{- end }}
+            {{- if .Values.enableAuthentication }}
+            - name: root
+              mountPath: /etc/metastore/root
+              readOnly: true
+            {{- end }}
             {{- include "metastore.mounts" . | nindent 12 }}
       volumes:
         {{- include "metastore.volumes" (list . false) | nindent 8 }}
+        {{- if .Values.enableAuthentication }}
+        - name: root
+          secret:
+            secretName: {{ quote .Values.rootPasswordSecret }}
+            defaultMode: 288 # 0440
+            # A member that has its data starts without the secret.
+            optional: true
+        {{- end }}
         {{- if .Voters }}
         {{- include "metastore.replicaVolume" . | nindent 8 }}
         {{- end }}

@@ -191,9 +191,12 @@ final class ClusterIT {
       var unused = launch(name);
     }
     put("n1", "k", "v");
-    for (String name : members.names()) {
-      members.process(name).kill();
-    }
+    members.process("n2").kill();
+    Command status =
+        Command.run(
+            temp, Map.of(), Command.metastore("status", "--json", "--endpoints=" + endpoint("n1")));
+    assertTrue(status.output().matches("(?s).*\"raft_index\":[1-9].*"), status::toString);
+    members.process("n1").kill();
     Command script =
         Command.run(
             temp,

@@ -3,8 +3,6 @@ package io.metastore.app;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.testkit.Etcd;
-import io.metastore.testkit.Installed;
 import io.metastore.testkit.network.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -26,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("operations")
 final class DevIT {
-  private static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
   private static final long DEADLINE_SECONDS = 300;
 
   @TempDir private Path folder;
@@ -116,16 +113,15 @@ final class DevIT {
 
   @Test
   void withTlsItShowsHowToConnect() throws Exception {
-    Installed.require(ETCDCTL, "etcd-client");
     Process started = start(Map.of(), ProcessBuilder.Redirect.PIPE, "--tls");
     try (BufferedReader output = started.inputReader()) {
       String line = await(output, "Try ");
-      String command = line.substring(line.indexOf("etcdctl"));
+      String command = line.substring(line.indexOf("metastore ") + "metastore ".length());
       assertTrue(command.contains(" --cacert="), command);
       List<String> words = List.of(command.split(" ", -1));
       String[] patient =
-          Stream.concat(words.stream(), Etcd.PATIENT_ETCDCTL.stream()).toArray(String[]::new);
-      Command members = Command.run(folder, Map.of("ETCDCTL_API", "3"), patient);
+          Stream.concat(words.stream(), Stream.of("--command-timeout=2m")).toArray(String[]::new);
+      Command members = Command.run(folder, Map.of(), Command.metastore(patient));
       assertTrue(members.output().contains("https://127.0.0.1:"), members::toString);
 
       // The load generator has the same flags for certificates.

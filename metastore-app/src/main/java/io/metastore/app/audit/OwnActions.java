@@ -1,7 +1,9 @@
 package io.metastore.app.audit;
 
+import com.google.protobuf.Message;
 import io.metastore.app.audit.AuditLine.Outcome;
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.message.AuthCommand;
 import io.metastore.core.message.MemberCommand;
 
 /** Source of the lines for what a member does without a client's request. Thread-safe. */
@@ -19,6 +21,22 @@ public record OwnActions(AuditLog log) implements NodeMetrics {
   @Override
   public void snapshotFailed(String reason) {
     log.add(new AuditLine("Snapshot", Outcome.FAILED).with("error", reason));
+  }
+
+  /** Records a step by which the member turns authentication on in a new cluster. */
+  public void usersChanged(AuthCommand step) {
+    log.add(
+        switch (step.getChangeCase()) {
+          case USER_ADD -> done("UserAdd", step.getUserAdd());
+          case ROLE_ADD -> done("RoleAdd", step.getRoleAdd());
+          case USER_GRANT_ROLE -> done("UserGrantRole", step.getUserGrantRole());
+          case ENABLE -> done("AuthEnable", step.getEnable());
+          default -> throw new IllegalStateException("no such step: " + step.getChangeCase());
+        });
+  }
+
+  private static AuditLine done(String action, Message request) {
+    return RequestFields.copy(request, new AuditLine(action, Outcome.OK));
   }
 
   @Override

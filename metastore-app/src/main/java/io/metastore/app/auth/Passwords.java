@@ -8,6 +8,7 @@ import io.metastore.core.task.ThreadPool;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
@@ -20,7 +21,7 @@ import java.util.function.Supplier;
  */
 public final class Passwords implements AutoCloseable {
   /** Limit of bcrypt, which would ignore further bytes. */
-  private static final int PASSWORD_BYTES_MAX = 72;
+  static final int PASSWORD_BYTES_MAX = 72;
 
   /** Hash with enough rounds for the JVM to compile bcrypt. */
   private static final byte[] WARM_UP =
@@ -51,18 +52,26 @@ public final class Passwords implements AutoCloseable {
    * @return the hash in Base64, as in etcd's log; fails with {@code PASSWORD_TOO_LONG}
    */
   public CompletableFuture<String> hash(String password) {
+    return hash(password, (hasher, bytes) -> hasher.hash(cost, bytes));
+  }
+
+  /** Like {@link #hash(String)}, with a given salt of 16 bytes. */
+  CompletableFuture<String> hash(String password, byte[] salt) {
+    return hash(password, (hasher, bytes) -> hasher.hash(cost, salt, bytes));
+  }
+
+  private CompletableFuture<String> hash(
+      String password, BiFunction<BCrypt.Hasher, byte[], byte[]> hashing) {
     byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
     if (bytes.length > PASSWORD_BYTES_MAX) {
       return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.PASSWORD_TOO_LONG));
     }
-    return run(
-        () ->
-            Base64.getEncoder()
-                .encodeToString(
-                    BCrypt.with(
-                            BCrypt.Version.VERSION_2A,
-                            LongPasswordStrategies.truncate(BCrypt.Version.VERSION_2A))
-                        .hash(cost, bytes)));
+    return run(() -> Base64.getEncoder().encodeToString(hashing.apply(hasher(), bytes)));
+  }
+
+  private static BCrypt.Hasher hasher() {
+    return BCrypt.with(
+        BCrypt.Version.VERSION_2A, LongPasswordStrategies.truncate(BCrypt.Version.VERSION_2A));
   }
 
   /** Checks a password against a hash. The result is false if the hash is not a bcrypt hash. */

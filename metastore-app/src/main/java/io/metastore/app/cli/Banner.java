@@ -36,7 +36,7 @@ final class Banner {
           peers    %s
           data     %s  (%s engine)
 
-          Try      etcdctl --endpoints=%s put hello world
+          Try      metastore --endpoints=%s%s put hello world
         """
             .formatted(
                 Versions.metastore(),
@@ -51,7 +51,8 @@ final class Banner {
                     .orElse(list(config.member().peerUrls())),
                 config.member().dataDirectory(),
                 config.engine().name(),
-                endpoint));
+                endpoint,
+                config.service().auth().rootPasswordFile().isPresent() ? " --user=root" : ""));
     out.flush();
   }
 

@@ -68,7 +68,7 @@ final class DevCluster {
     }
     out.println();
     out.println(
-        "  Try      etcdctl "
+        "  Try      metastore "
             + security.clientFlags()
             + "--endpoints="
             + members.stream().map(DevMember::endpoint).collect(Collectors.joining(","))

@@ -75,7 +75,7 @@ final class DevMember {
     return folder.resolve("log");
   }
 
-  /** Returns the address for etcdctl, which takes it for one without TLS if it has no scheme. */
+  /** Returns the address for a client, which takes it for one without TLS if it has no scheme. */
   String endpoint() {
     return security.tls().isPresent() ? clientUrl() : "127.0.0.1:" + clientPort;
   }

@@ -66,7 +66,7 @@ record DevSecurity(Optional<Tls> tls) {
         .orElse(List.of());
   }
 
-  /** Returns the flags of etcdctl, each with a space behind it. */
+  /** Returns the flags of a client, each with a space behind it. */
   String clientFlags() {
     return tls.map(Tls::files)
         .map(

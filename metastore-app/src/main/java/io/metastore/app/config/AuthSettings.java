@@ -33,6 +33,16 @@ final class AuthSettings {
 
   private static final Duration JWT_TTL_DEFAULT = Duration.ofMinutes(5);
 
+  static final Setting<Path> ROOT_PASSWORD_FILE =
+      new Setting<>(
+          "initial-root-password-file",
+          AUTH,
+          "path",
+          "",
+          Parsers.path(),
+          "File whose first line is the password of the user root. A cluster that has never had"
+              + " users or roles turns authentication on before it serves a client. Give it to all"
+              + " members. Default: none");
   static final Setting<Optional<TokenKey>> AUTH_TOKEN =
       new Setting<>(
           "auth-token",
@@ -65,17 +75,20 @@ final class AuthSettings {
           "count",
           "60",
           Parsers.number(0, 1_000_000),
-          "Failed logins per minute of one user, and of one address, after which further logins are"
-              + " refused; 0 for no limit.");
+          "Failed logins per minute of one user, and of one address, after which the addresses that"
+              + " have failed are refused; 0 for no limit.");
 
   static final List<Setting<?>> ALL =
-      List.of(AUTH_TOKEN, AUTH_TOKEN_TTL, BCRYPT_COST, MAX_FAILED_LOGINS);
+      List.of(ROOT_PASSWORD_FILE, AUTH_TOKEN, AUTH_TOKEN_TTL, BCRYPT_COST, MAX_FAILED_LOGINS);
 
   private AuthSettings() {}
 
   static AuthOptions options(Resolution found) throws ConfigException {
     return new AuthOptions(
-        found.get(AUTH_TOKEN), found.get(BCRYPT_COST), found.get(MAX_FAILED_LOGINS));
+        found.get(AUTH_TOKEN),
+        found.get(BCRYPT_COST),
+        found.get(MAX_FAILED_LOGINS),
+        found.optional(ROOT_PASSWORD_FILE));
   }
 
   /** Returns a parser of {@code simple} and {@code jwt,name=value,...}, which reads the keys. */

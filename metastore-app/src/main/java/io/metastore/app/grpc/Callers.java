@@ -64,7 +64,8 @@ record Callers(
 
   /** Returns callers that do not wait for a current store, for a method that reveals none of it. */
   Callers admittedAtOnce() {
-    return new Callers(auth, tokens, store, accounts, Currency.ALWAYS, authenticating, audit);
+    Currency brief = currency::awaitForStatus;
+    return new Callers(auth, tokens, store, accounts, brief, authenticating, audit);
   }
 
   boolean isUser(String name) {

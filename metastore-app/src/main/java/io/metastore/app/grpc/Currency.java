@@ -12,6 +12,14 @@ public interface Currency {
   /** Starts to wait; must not block. Cancelling the future ends the wait. */
   CompletableFuture<Void> await(Duration timeout);
 
+  /**
+   * Starts the wait of {@code Status}, which needs no current store. It waits only while the member
+   * is about to turn authentication on.
+   */
+  default CompletableFuture<Void> awaitForStatus(Duration timeout) {
+    return CompletableFuture.allOf();
+  }
+
   /** Returns true until the member has been ready for the first time since its start. */
   default boolean isStarting() {
     return false;

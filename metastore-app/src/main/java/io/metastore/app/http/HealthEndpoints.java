@@ -68,6 +68,7 @@ public final class HealthEndpoints {
   private final BooleanSupplier learner;
   private final BooleanSupplier farBehind;
   private final BooleanSupplier catchingUp;
+  private final BooleanSupplier awaitsRoot;
   private final Supplier<Optional<String>> diskTrouble;
   private final BooleanSupplier serving;
   private final Consumer<Boolean> checked;
@@ -81,6 +82,7 @@ public final class HealthEndpoints {
    * @param learner true while this member is a learner
    * @param farBehind true while this member is a replica that is far behind
    * @param catchingUp true while this member's reads may wait for entries that it has missed
+   * @param awaitsRoot true while this member serves no clients because authentication is not on yet
    * @param diskTrouble what is wrong with a disk that stalls; empty if none does
    */
   public record MemberState(
@@ -88,6 +90,7 @@ public final class HealthEndpoints {
       BooleanSupplier learner,
       BooleanSupplier farBehind,
       BooleanSupplier catchingUp,
+      BooleanSupplier awaitsRoot,
       Supplier<Optional<String>> diskTrouble) {}
 
   /**
@@ -110,6 +113,7 @@ public final class HealthEndpoints {
     this.learner = member.learner();
     this.farBehind = member.farBehind();
     this.catchingUp = member.catchingUp();
+    this.awaitsRoot = member.awaitsRoot();
     this.diskTrouble = member.diskTrouble();
     this.serving = serving;
     this.checked = checked;
@@ -181,7 +185,9 @@ public final class HealthEndpoints {
     if (!serializable && !leaderKnown.getAsBoolean()) {
       return CompletableFuture.completedFuture(health("RAFT NO LEADER"));
     }
-    return read("", serializable ? SERIALIZABLE : LINEARIZABLE)
+    return (serializable
+            ? read("", SERIALIZABLE)
+            : read("", LINEARIZABLE).thenApply(this::ifRootExists))
         .thenApply(read -> health(read.passed() ? "" : "RANGE ERROR:" + read.failure()));
   }
 
@@ -218,13 +224,21 @@ public final class HealthEndpoints {
           new Outcome(LINEARIZABLE_READ, "this replica is cut off or far behind"));
     }
     CompletableFuture<Outcome> read =
-        read(LINEARIZABLE_READ, LINEARIZABLE).thenCompose(this::ifPrompt);
+        read(LINEARIZABLE_READ, LINEARIZABLE)
+            .thenCompose(this::ifPrompt)
+            .thenApply(this::ifRootExists);
     return diskTrouble.get().isPresent()
         // It may wait for the disk, and a prober that gives up would not learn the reason.
         ? timer.limit(
             read,
             READ_ON_STALLED_DISK_MAX,
             new Outcome(LINEARIZABLE_READ, "no answer while a disk stalls"))
+        : read;
+  }
+
+  private Outcome ifRootExists(Outcome read) {
+    return read.passed() && awaitsRoot.getAsBoolean()
+        ? new Outcome(read.name(), "authentication is not on yet")
         : read;
   }
 

@@ -4,6 +4,7 @@ import io.grpc.ServerServiceDefinition;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
 import io.metastore.app.audit.AuditLog;
+import io.metastore.app.auth.InitialRoot;
 import io.metastore.app.auth.LoginLimits;
 import io.metastore.app.auth.Logins;
 import io.metastore.app.auth.Passwords;
@@ -147,10 +148,16 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
    *
    * @param addresses addresses of the ports. Their TLS is closed with the ports
    * @param auth authentication of clients
+   * @param root turns authentication on in a new cluster; clients wait for that
    * @throws StartException if a port cannot listen on an address
    */
   static ClientFront open(
-      Node node, Addresses addresses, Monitoring monitoring, Limits limits, AuthOptions auth)
+      Node node,
+      Addresses addresses,
+      Monitoring monitoring,
+      Limits limits,
+      AuthOptions auth,
+      Optional<InitialRoot> root)
       throws StartException {
     PrometheusRegistry registry = monitoring.registry();
     Passwords passwords = new Passwords(auth.bcryptCost());
@@ -162,15 +169,18 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       AtomicBoolean serving = new AtomicBoolean(true);
       ConnectionSpreader spreader = reportingSpreader(node, serving, monitoring);
       Logins logins = logins(node.auth(), passwords, auth, new LoginMetrics(registry));
+      root.ifPresent(task -> scope.fork("initial-root", () -> task.run(passwords)));
+      var currency =
+          new NodeCurrency(node, () -> root.isPresent() && root.get().isPending(), timer);
       MemoryBudget memory = memory(node);
-      EtcdServices services = services(node, logins, limits, memory, timer, monitoring);
+      EtcdServices services = services(currency, logins, limits, memory, timer, monitoring);
       undo.addFirst(services::close);
       if (node.isReplica()) {
         reportHealth(scope, services, serving, spreader::isReady);
       }
       InfoEndpoints info = new InfoEndpoints(registry, timer);
       Map<String, Endpoint> watched = new HashMap<>(info.metrics());
-      watched.putAll(health(node, serving, monitoring, limits, timer).endpoints());
+      watched.putAll(health(currency, serving, monitoring, limits, timer).endpoints());
       Map<String, Endpoint> all = new HashMap<>(info.process());
       all.putAll(watched);
       List<ServerServiceDefinition> definitions =
@@ -254,18 +264,23 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
   }
 
   private static HealthEndpoints health(
-      Node node, AtomicBoolean serving, Monitoring monitoring, Limits limits, ScopeTimer timer) {
-    CompletableFuture<Void> ready = node.ready();
+      NodeCurrency currency,
+      AtomicBoolean serving,
+      Monitoring monitoring,
+      Limits limits,
+      ScopeTimer timer) {
+    Node node = currency.node();
     return new HealthEndpoints(
         node.store(),
         new HealthEndpoints.MemberState(
             () -> followsLeader(node),
             () ->
                 node.isInstance()
-                    ? !ready.isDone()
+                    ? currency.isStarting()
                     : !node.isReplica() && node.consensus().learner(),
             node::isFarBehind,
             node::isCatchingUp,
+            currency.awaitsRoot(),
             node::diskTrouble),
         serving::get,
         monitoring.process()::healthChecked,
@@ -308,19 +323,20 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
   }
 
   private static EtcdServices services(
-      Node node,
+      NodeCurrency currency,
       Logins logins,
       Limits limits,
       MemoryBudget memory,
       ScopeTimer timer,
       Monitoring monitoring) {
+    Node node = currency.node();
     return new EtcdServices(
         new EtcdServices.Stores(
             node.store(),
             node.cluster(),
             node.upgrades(),
             logins,
-            new NodeCurrency(node),
+            currency,
             new NodeOverview(node),
             monitoring.audit()),
         node::staysLearner,

@@ -106,6 +106,7 @@ public final class EmbeddedFrontEnd implements FrontEndProvider {
             node.requestBytesMax(),
             ConnectionLimits.defaults(),
             HttpOptions.defaults()),
-        AuthOptions.defaults());
+        AuthOptions.defaults(),
+        Optional.empty());
   }
 }

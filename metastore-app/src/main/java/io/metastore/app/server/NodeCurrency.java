@@ -1,14 +1,26 @@
 package io.metastore.app.server;
 
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.app.grpc.Currency;
+import io.metastore.core.task.ScopeTimer;
 import io.metastore.raft.Node;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
-/** Tells the gRPC services how current the store of a node is. Thread-safe. */
-record NodeCurrency(Node node, CompletableFuture<Void> ready) implements Currency {
-  NodeCurrency(Node node) {
-    this(node, node.ready());
+/**
+ * Tells the gRPC services how current the store of a node is. Thread-safe.
+ *
+ * @param awaitsRoot true while the store lacks the authentication that the settings ask for
+ */
+record NodeCurrency(
+    Node node, CompletableFuture<Void> ready, BooleanSupplier awaitsRoot, ScopeTimer timer)
+    implements Currency {
+  private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
+
+  NodeCurrency(Node node, BooleanSupplier awaitsRoot, ScopeTimer timer) {
+    this(node, node.ready(), awaitsRoot, timer);
   }
 
   @Override
@@ -18,7 +30,22 @@ record NodeCurrency(Node node, CompletableFuture<Void> ready) implements Currenc
 
   @Override
   public CompletableFuture<Void> await(Duration timeout) {
-    return node.whenCurrent(timeout);
+    if (!awaitsRoot.getAsBoolean()) {
+      return node.whenCurrent(timeout);
+    }
+    if (!timeout.isPositive()) {
+      ErrorCode code = node.consensus().hasLeader() ? ErrorCode.TIMEOUT : ErrorCode.NO_LEADER;
+      return CompletableFuture.failedFuture(MetastoreException.of(code));
+    }
+    long began = System.nanoTime();
+    return timer
+        .delay(timeout.compareTo(LOOK_INTERVAL) < 0 ? timeout : LOOK_INTERVAL)
+        .thenCompose(paused -> await(timeout.minusNanos(System.nanoTime() - began)));
+  }
+
+  @Override
+  public CompletableFuture<Void> awaitForStatus(Duration timeout) {
+    return awaitsRoot.getAsBoolean() ? await(timeout) : CompletableFuture.allOf();
   }
 
   @Override

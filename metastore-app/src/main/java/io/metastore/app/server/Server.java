@@ -7,6 +7,8 @@ import io.metastore.app.audit.AuditLine;
 import io.metastore.app.audit.AuditLog;
 import io.metastore.app.audit.AuditWriter;
 import io.metastore.app.audit.OwnActions;
+import io.metastore.app.auth.InitialRoot;
+import io.metastore.app.auth.PasswordFile;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.config.value.MetricsDetail;
 import io.metastore.app.metrics.CertificateGauge;
@@ -93,6 +95,7 @@ public final class Server implements AutoCloseable {
       ServerConfig config, StorageEngineProvider storage, NodeStarter nodes, Duration drain)
       throws StartException, InterruptedException {
     ServerConfig.MemberSettings member = config.member();
+    Optional<PasswordFile> rootPassword = rootPassword(config);
     AddressCheck check = new AddressCheck();
     PortAddresses clients = check.take(config.spelled("listen-client-urls"), member.clientUrls());
     PortAddresses http =
@@ -112,9 +115,9 @@ public final class Server implements AutoCloseable {
       audit = AuditWriter.open(config, registry);
       ProcessGauges process = new ProcessGauges(registry);
       ProcessGauges.registerJvm(registry);
+      OwnActions own = new OwnActions(audit);
       var monitor =
-          new MemberMonitor(
-              registry, certificates, new OwnActions(audit), config.service().log().slowRequests());
+          new MemberMonitor(registry, certificates, own, config.service().log().slowRequests());
       Node node = nodes.start(options(config, storage, peers, monitor.receiver()));
       try {
         monitor.observe(node, config.maintenance().quotaBytes());
@@ -124,6 +127,9 @@ public final class Server implements AutoCloseable {
           // serves clients. In a larger cluster it may have to wait for the others.
           boolean unused = node.awaitReady(REPLAY_MAX);
         }
+        Optional<InitialRoot> root =
+            rootPassword.map(
+                file -> new InitialRoot(member.name(), node.auth(), file, own::usersChanged));
         ClientFront frontEnd =
             ClientFront.open(
                 node,
@@ -131,7 +137,8 @@ public final class Server implements AutoCloseable {
                 new ClientFront.Monitoring(
                     monitor, process, config.service().metrics() == MetricsDetail.EXTENSIVE, audit),
                 limits(config, drain),
-                config.service().auth());
+                config.service().auth(),
+                root);
         Server server = new Server(member.name(), node, frontEnd, audit);
 
         if (config.cluster().forceNew()) {
@@ -148,6 +155,20 @@ public final class Server implements AutoCloseable {
       audit.close();
       throw e;
     }
+  }
+
+  /**
+   * Returns the file with the initial password of root. Only a new member refuses to start without
+   * it, so the file may be deleted once the cluster runs.
+   */
+  private static Optional<PasswordFile> rootPassword(ServerConfig config) throws StartException {
+    String setting = config.spelled("initial-root-password-file");
+    Optional<PasswordFile> file =
+        config.service().auth().rootPasswordFile().map(path -> new PasswordFile(setting, path));
+    if (file.isPresent() && !Node.hasData(config.member().dataDirectory())) {
+      String unused = file.get().password();
+    }
+    return file;
   }
 
   private static ClientFront.Limits limits(ServerConfig config, Duration drain) {
@@ -189,7 +210,10 @@ public final class Server implements AutoCloseable {
    * Needs a member that is ready, because an older store may not show that authentication is on.
    */
   private void warnOfWebPages(ServerConfig config) {
-    if (config.service().http().admitsEveryPage() && !node.auth().state().enabled()) {
+    // With an initial password, InitialRoot warns if authentication stays off.
+    if (config.service().http().admitsEveryPage()
+        && !node.auth().state().enabled()
+        && config.service().auth().rootPasswordFile().isEmpty()) {
       LogLine.warn(LOG)
           .addKeyValue("name", name)
           .log(

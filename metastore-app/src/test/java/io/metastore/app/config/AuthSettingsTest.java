@@ -27,7 +27,7 @@ final class AuthSettingsTest {
 
   @Test
   void defaultsAreThoseOfTheFlags() throws Exception {
-    assertEquals(new AuthOptions(Optional.empty(), 10, 60), options("simple"));
+    assertEquals(new AuthOptions(Optional.empty(), 10, 60, Optional.empty()), options("simple"));
     assertEquals(options("simple"), AuthOptions.defaults());
   }
 

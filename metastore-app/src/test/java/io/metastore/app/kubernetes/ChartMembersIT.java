@@ -3,11 +3,14 @@ package io.metastore.app.kubernetes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.AccessControl;
 import io.metastore.api.ClusterMember;
 import io.metastore.api.Metastore;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.RefusedException;
 import io.metastore.app.Command;
 import io.metastore.app.Document;
 import io.metastore.testkit.Await;
@@ -140,6 +143,39 @@ final class ChartMembersIT {
     assertJobSucceeds(release);
     release.delete(0);
     release.reconcile();
+  }
+
+  @Test
+  void aReleaseWithAuthenticationIsClosedWhenItIsReady() throws Exception {
+    try (ChartProcesses release = new ChartProcesses(folder, false)) {
+      release.render("enableAuthentication=true", "rootPasswordSecret=root");
+      Path password = Files.createDirectory(folder.resolve("root")).resolve("password");
+      Files.writeString(password, "secret");
+      release.reconcile();
+      assertOnlyUsersAreServed(release);
+
+      release.delete(0);
+      release.loseData(0);
+      release.reconcile();
+      Files.delete(password);
+      release.delete(1);
+      release.reconcile();
+      assertOnlyUsersAreServed(release);
+    }
+  }
+
+  private static void assertOnlyUsersAreServed(ChartProcesses release) {
+    for (int ordinal = 0; ordinal < 3; ordinal++) {
+      Pod pod = release.pod(ordinal);
+      Metastore anonymous = release.connect(pod).withTimeout(Duration.ofMinutes(2));
+      assertEquals(
+          ErrorCode.USER_EMPTY,
+          assertThrows(RefusedException.class, () -> anonymous.get("key")).code());
+      String url = "http://" + pod.address() + ":" + pod.port("client");
+      try (Metastore root = Metastore.remote(url).asUser("root", "secret").connect()) {
+        assertTrue(Await.answer("a get", () -> root.get("key")).isEmpty());
+      }
+    }
   }
 
   @Test

@@ -142,6 +142,16 @@ class ChartObjectsIT {
   }
 
   @Test
+  void membersMountTheSecretWithThePassword() throws Exception {
+    assertSucceeds(manual("kubectl create secret"));
+    assertSucceeds(manual("helm install closed"));
+
+    Document pod = get("statefulset/closed-metastore").at("spec", "template", "spec");
+    String secret = pod.text("volumes", 1, "secret", "secretName");
+    assertTrue(get("secret/" + secret).at("data", "password").exists());
+  }
+
+  @Test
   void objectsWithAllOptionsAreAcceptedInRestrictedNamespace() throws Exception {
     api.kubectl("create", "namespace", "strict");
     api.kubectl("label", "namespace", "strict", "pod-security.kubernetes.io/warn=restricted");
@@ -242,11 +252,14 @@ class ChartObjectsIT {
         Files.readString(Programs.CHECKOUT.resolve("docs/kubernetes.md"))
             .replace("&&\n", "&&")
             .lines()
-            .filter(line -> line.startsWith("helm ") && line.contains(text))
+            .filter(line -> line.matches("(helm|kubectl create) .*") && line.contains(text))
             .findFirst()
             .orElseThrow();
     String path =
-        Programs.require("helm").getParent() + ":" + Programs.require("kubectl").getParent();
+        Programs.require("helm").getParent()
+            + ":"
+            + Programs.require("kubectl").getParent()
+            + ":/usr/bin";
     return Command.run(
         folder, Map.of("HOME", folder.toString(), "PATH", path), "/bin/sh", "-c", command);
   }

@@ -44,6 +44,7 @@ class ChartValuesIT {
           ports.peer=2379                                | ports must differ
           resources.limits.memory=256Mi                  | resources.limits.memory
           resources.limits.memory=512m                   | resources.limits.memory
+          enableAuthentication=true                      | rootPasswordSecret
           tls.enabled=true                               | tls.secretName
           tls.secretName=certificates                    | tls.enabled
           tls.enabled=true,tls.certManager.issuerRef.kind=Issuer | issuerRef.name

@@ -54,6 +54,7 @@ final class Pod implements AutoCloseable {
       Path folder = Files.createDirectories(root.resolve(volume(mount.text("name"), name)));
       mounts.put(mount.text("mountPath"), folder);
     }
+    environment.replaceAll((variable, value) -> mounted("=" + value, mounts).substring(1));
     List<String> words = new ArrayList<>(container.texts("command"));
     words.set(0, Command.home().resolve("bin").resolve(words.getFirst()).toString());
     for (String argument : container.texts("args")) {

@@ -14,7 +14,7 @@ public final class SpaceWarning {
   static final Duration INTERVAL = Duration.ofMinutes(10);
 
   static final String REMEDY =
-      "free or add space, or delete keys and compact the history (etcdctl compact,"
+      "free or add space, or delete keys and compact the history (metastore compact,"
           + " --auto-compaction-retention)";
 
   private final String name;

@@ -221,16 +221,20 @@ final class ClusterHealth {
         entry.hasReport() ? Optional.of(entry.getReport().getStatus()) : Optional.empty();
     Optional<Long> size = status.map(StatusResponse::getDbSize);
     boolean missed = !entry.getAnswers() && !isReplica(entry);
-    return new OutputRow()
-        .with("name", entry.getMember().getName())
-        .with("id", Notation.id(entry.getMember().getID()))
-        .with("role", missed ? "unreachable" : findings.role(entry))
-        .with("lag", status.map(own -> findings.lag(entry)).orElse(null))
-        .with(
-            json ? "size_bytes" : "size",
-            json ? size.orElse(null) : size.map(Notation::size).orElse(null))
-        .with("version", status.map(StatusResponse::getVersion).orElse(null))
-        .with("client_urls", entry.getMember().getClientURLsList())
-        .styled(missed ? TextStyle.RED : TextStyle.PLAIN);
+    OutputRow row =
+        new OutputRow()
+            .with("name", entry.getMember().getName())
+            .with("id", Notation.id(entry.getMember().getID()))
+            .with("role", missed ? "unreachable" : findings.role(entry))
+            .with("lag", status.map(own -> findings.lag(entry)).orElse(null))
+            .with(
+                json ? "size_bytes" : "size",
+                json ? size.orElse(null) : size.map(Notation::size).orElse(null))
+            .with("version", status.map(StatusResponse::getVersion).orElse(null))
+            .with("client_urls", entry.getMember().getClientURLsList())
+            .styled(missed ? TextStyle.RED : TextStyle.PLAIN);
+    return json
+        ? row.with("raft_index", status.map(StatusResponse::getRaftIndex).orElse(null))
+        : row;
   }
 }

@@ -117,7 +117,7 @@ final class DevIT {
     try (BufferedReader output = started.inputReader()) {
       String line = await(output, "Try ");
       String command = line.substring(line.indexOf("metastore ") + "metastore ".length());
-      assertTrue(command.contains(" --cacert="), command);
+      assertTrue(command.contains("--cacert="), command);
       List<String> words = List.of(command.split(" ", -1));
       String[] patient =
           Stream.concat(words.stream(), Stream.of("--command-timeout=2m")).toArray(String[]::new);

@@ -30,10 +30,10 @@ import java.util.concurrent.CompletableFuture;
 public record Elections(MetadataStore store, ScopeTimer timer, Duration timeout) {
   /**
    * Waits until the caller is elected. A caller that no longer waits completes the future itself,
-   * which gives up its place.
+   * which gives up its place, with the exception that {@link Locks#lock} describes.
    *
-   * <p>The future fails with {@link ErrorCode#NOT_ELECTED} if the lease ends during the campaign.
-   * etcd elects such a candidate, whose key does not exist.
+   * <p>The future fails with {@link ErrorCode#NOT_ELECTED} if the lease ends during the campaign,
+   * or a client deletes the key. etcd elects such a candidate, whose key does not exist.
    */
   public CompletableFuture<CampaignResponse> campaign(CampaignRequest request) {
     LockQueue queue = queue(request.getName());

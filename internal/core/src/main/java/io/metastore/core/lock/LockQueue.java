@@ -8,7 +8,6 @@ import io.metastore.core.MetadataStore;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.message.Compare;
 import io.metastore.core.message.DeleteRangeRequest;
-import io.metastore.core.message.Event;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseGrantResponse;
 import io.metastore.core.message.PutRequest;
@@ -36,7 +35,8 @@ import org.slf4j.LoggerFactory;
  * <p>Calls with the same lease share one key, and a retry may overtake the call that it repeats. So
  * each call writes the key, and gives the place up only if no other call has written it since. A
  * call that has not created the key never gives up the first place, because an earlier call may
- * have reported that turn to its client.
+ * have reported that turn to its client. So the first place stays if two calls have written the key
+ * and both are abandoned: neither can know that the other has reported nothing.
  *
  * <p>Thread-safe; no method blocks.
  *
@@ -77,7 +77,7 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
 
   /**
    * Takes a place and waits for its turn. A caller that no longer waits completes the returned
-   * future itself; the place is then given up.
+   * future itself; the place is then given up, unless another call may rely on it.
    *
    * @param lease the contender's lease, 0 for a new one
    * @param value value of the key; null to keep that of an existing key
@@ -109,7 +109,7 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
       CompletableFuture<R> result) {
     CompletableFuture<Void> await(Place place) {
       return queue
-          .awaitOlder(place, /* justEntered= */ true, lost, result)
+          .awaitOlder(place, place.header().getRevision(), /* justEntered= */ true, lost, result)
           .whenComplete(
               (turn, failure) -> {
                 if (failure != null
@@ -189,10 +189,11 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
   /**
    * Waits until no older place is left. Each look shows this place and the next older one.
    *
-   * @return empty if another call has taken the place over, and has given it up
+   * @param held last revision at which the place is known to have existed
+   * @return empty if the place is gone, and the caller must take a new one
    */
   private CompletableFuture<Optional<Turn>> awaitOlder(
-      Place place, boolean justEntered, ErrorCode lost, CompletableFuture<?> result) {
+      Place place, long held, boolean justEntered, ErrorCode lost, CompletableFuture<?> result) {
     // This member has just applied the entry, so the first look needs no read index.
     RangeRequest own =
         RangeRequest.newBuilder()
@@ -217,44 +218,48 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
         .thenCompose(
             seen -> {
               if (!isHeld(place, seen.getResponses(0).getResponseRange())) {
-                throw MetastoreException.of(lost);
+                return first(result, deletion(place.key(), held).setPrevKv(true).build())
+                    .thenApply(
+                        deleted -> {
+                          if (hasEnded(place, deleted)) {
+                            throw MetastoreException.of(lost);
+                          }
+                          return Optional.empty();
+                        });
               }
               RangeResponse before = seen.getResponses(1).getResponseRange();
-              return before.getKvsCount() == 0
-                  ? CompletableFuture.completedFuture(
-                      Optional.of(new Turn(place, seen.getHeader())))
-                  : deletion(
-                          place.key(),
-                          before.getKvs(0).getKey(),
-                          seen.getHeader().getRevision(),
-                          result)
-                      .thenCompose(
-                          deleted ->
-                              wasTakenOver(place, deleted)
-                                  ? CompletableFuture.completedFuture(Optional.empty())
-                                  : awaitOlder(place, /* justEntered= */ false, lost, result));
+              if (before.getKvsCount() == 0) {
+                return CompletableFuture.completedFuture(
+                    Optional.of(new Turn(place, seen.getHeader())));
+              }
+              long now = seen.getHeader().getRevision();
+              return first(
+                      result,
+                      deletion(before.getKvs(0).getKey(), now).build(),
+                      deletion(place.key(), now).build())
+                  .thenCompose(
+                      deleted -> awaitOlder(place, now, /* justEntered= */ false, lost, result));
             });
   }
 
-  private static boolean wasTakenOver(Place place, WatchResponse deleted) {
-    return deleted.getEventsList().stream()
-        .map(Event::getPrevKv)
-        .anyMatch(
-            last ->
-                last.getKey().equals(place.key())
-                    && last.getModRevision() != place.header().getRevision());
+  /**
+   * Returns true if the key was deleted as this call had written it: by a client, or with its
+   * lease. Otherwise another call has taken the place over and may have given it up, or the history
+   * that would tell is compacted. A new attempt to enter then shows whether the lease lives.
+   */
+  private static boolean hasEnded(Place place, WatchResponse deleted) {
+    return deleted.getEventsCount() > 0
+        && deleted.getEvents(0).getPrevKv().getModRevision() == place.header().getRevision();
   }
 
   private static boolean isHeld(Place place, RangeResponse own) {
     return own.getKvsCount() == 1 && own.getKvs(0).getCreateRevision() == place.revision();
   }
 
-  /** Waits until one of two keys is deleted, or the caller has completed the result. */
-  private CompletableFuture<WatchResponse> deletion(
-      ByteString own, ByteString older, long seen, CompletableFuture<?> result) {
-    KeyEvents events =
-        KeyEvents.open(
-            store, deletion(older, seen).build(), deletion(own, seen).setPrevKv(true).build());
+  /** Waits for the first event of some watches, or until the caller has completed the result. */
+  private CompletableFuture<WatchResponse> first(
+      CompletableFuture<?> result, WatchCreateRequest... watches) {
+    KeyEvents events = KeyEvents.open(store, watches);
     var unused = result.whenComplete((response, failure) -> events.close());
     return events.next().whenComplete((event, failure) -> events.close());
   }

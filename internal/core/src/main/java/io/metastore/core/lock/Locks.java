@@ -26,7 +26,12 @@ public record Locks(MetadataStore store, ScopeTimer timer, Duration timeout) {
    * lease ends; a lease that has the lock already gets the same key again.
    *
    * <p>A caller that no longer waits completes the future itself, which gives up its place. The
-   * future fails with {@link ErrorCode#SESSION_EXPIRED} if the lease ends during the wait.
+   * exception is a lease that is first in the queue, and with which another call was made: that
+   * call may have returned the lock. The lease then keeps the lock until {@link #unlock} or its own
+   * end, even if no call has returned it.
+   *
+   * <p>The future fails with {@link ErrorCode#SESSION_EXPIRED} if the lease ends during the wait,
+   * or a client deletes the key.
    */
   public CompletableFuture<LockResponse> lock(LockRequest request) {
     LockQueue queue = new LockQueue(store, timer, timeout, request.getName());

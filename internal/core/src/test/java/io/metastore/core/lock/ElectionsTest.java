@@ -123,6 +123,22 @@ final class ElectionsTest {
   }
 
   @Test
+  void laggingCandidateWaitsOnIfAnotherCallHasGivenItsPlaceUp() throws Exception {
+    LeaderKey leader = done(campaign(1, "x")).getLeader();
+    done(rig.store.put(LockQueue.put(bytes("e/0"), bytes(""), 0).getRequestPut(), LockRig.TIMEOUT));
+    CompletableFuture<CampaignResponse> second = campaign(2, "y");
+    rig.awaitWatches(2);
+    CompletableFuture<Void> caughtUp = rig.deleteBeforeLaggingWaiter("e/0");
+    campaign(2, "late").cancel(false);
+    rig.awaitKeys("e/1");
+
+    caughtUp.complete(null);
+    resign(leader);
+    assertEquals("e/2", done(second).getLeader().getKey().toStringUtf8());
+    assertEquals(bytes("y"), done(elections.leader(E)).getKv().getValue());
+  }
+
+  @Test
   void observationHasEveryProclamationAndEveryLeader() throws Exception {
     Observation observation = elections.observe(E);
     CompletableFuture<LeaderResponse> first = observation.next();

@@ -21,6 +21,7 @@ import io.metastore.core.consensus.Reply;
 import io.metastore.core.lease.LeaseExpirer;
 import io.metastore.core.lease.LeasePeers;
 import io.metastore.core.lease.LeaseRenewer;
+import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.LeaseGrantRequest;
@@ -118,6 +119,23 @@ final class LockRig implements AutoCloseable {
     return arrival;
   }
 
+  /**
+   * Deletes a key, and keeps the waiter behind it from its next look until the future completes.
+   */
+  CompletableFuture<Void> deleteBeforeLaggingWaiter(String key) throws Exception {
+    CompletableFuture<Void> barrier = new CompletableFuture<>();
+    consensus.barriers.add(barrier);
+    delete(key);
+    Await.until("the waiter looks", consensus.barriers::isEmpty);
+    return barrier;
+  }
+
+  /** Compacts the whole history. */
+  void compact() throws Exception {
+    long revision = machine.state().revision();
+    done(store.compact(CompactionRequest.newBuilder().setRevision(revision).build(), TIMEOUT));
+  }
+
   static ByteString bytes(String text) {
     return ByteString.copyFromUtf8(text);
   }
@@ -191,6 +209,7 @@ final class LockRig implements AutoCloseable {
 
   private final class FakeConsensus implements LocalProposals {
     final Queue<CompletableFuture<Void>> delays = new ConcurrentLinkedQueue<>();
+    final Queue<CompletableFuture<Void>> barriers = new ConcurrentLinkedQueue<>();
     final Queue<ErrorCode> proposalFailures = new ConcurrentLinkedQueue<>();
     private final ReentrantLock lock = new ReentrantLock();
     // Guarded by lock, as are the fields below.
@@ -204,9 +223,10 @@ final class LockRig implements AutoCloseable {
 
     CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
       CompletableFuture<Void> delay = delays.poll();
-      if (delay != null) {
-        return delay.thenCompose(arrived -> propose(proposal, timeout));
-      }
+      return delay == null ? apply(proposal) : delay.thenCompose(arrived -> apply(proposal));
+    }
+
+    private CompletableFuture<Reply> apply(Proposal proposal) {
       ErrorCode failure = proposalFailures.poll();
       if (failure != null) {
         return CompletableFuture.failedFuture(MetastoreException.of(failure));
@@ -235,7 +255,8 @@ final class LockRig implements AutoCloseable {
     }
 
     CompletableFuture<Void> readBarrier() {
-      return CompletableFuture.completedFuture(null);
+      CompletableFuture<Void> delayed = barriers.poll();
+      return delayed == null ? CompletableFuture.completedFuture(null) : delayed;
     }
 
     ConsensusStatus status() {

@@ -136,6 +136,92 @@ final class LocksTest {
     rig.awaitKeys("a/1", "a/3");
   }
 
+  /** Waiter with lease 3 behind the holder, whose look at the queue waits for {@code caughtUp}. */
+  private record Lagging(CompletableFuture<LockResponse> call, CompletableFuture<Void> caughtUp) {}
+
+  private Lagging laggingWaiter() throws Exception {
+    done(lock(1));
+    done(rig.store.put(LockQueue.put(bytes("a/2"), bytes(""), 2).getRequestPut(), LockRig.TIMEOUT));
+    CompletableFuture<LockResponse> call = lock(3);
+    rig.awaitWatches(2);
+    return new Lagging(call, rig.deleteBeforeLaggingWaiter("a/2"));
+  }
+
+  private void takeOverAndGiveUp() {
+    lock(3).cancel(false);
+    rig.awaitKeys("a/1");
+  }
+
+  private void assertWaitsOn(Lagging waiter) throws Exception {
+    waiter.caughtUp().complete(null);
+    rig.awaitWatches(2);
+    assertFalse(waiter.call().isDone());
+    unlock("a/1");
+    assertEquals("a/3", done(waiter.call()).getKey().toStringUtf8());
+    assertEquals(List.of("a/3"), rig.keys());
+  }
+
+  @Test
+  void laggingWaiterWaitsOnIfAnotherCallHasGivenItsPlaceUp() throws Exception {
+    Lagging waiter = laggingWaiter();
+    takeOverAndGiveUp();
+    assertWaitsOn(waiter);
+  }
+
+  @Test
+  void laggingWaiterWaitsOnIfTheEndOfItsPlaceIsCompacted() throws Exception {
+    Lagging waiter = laggingWaiter();
+    takeOverAndGiveUp();
+    rig.compact();
+    assertWaitsOn(waiter);
+  }
+
+  @Test
+  void laggingWaiterSharesThePlaceThatAThirdCallHasTaken() throws Exception {
+    Lagging waiter = laggingWaiter();
+    takeOverAndGiveUp();
+    CompletableFuture<LockResponse> third = lock(3);
+    waiter.caughtUp().complete(null);
+    unlock("a/1");
+    assertEquals(done(third).getKey(), done(waiter.call()).getKey());
+  }
+
+  @Test
+  void laggingWaiterFailsIfItsLeaseHasEndedAfterItsPlace() throws Exception {
+    Lagging waiter = laggingWaiter();
+    takeOverAndGiveUp();
+    rig.revoke(3);
+    waiter.caughtUp().complete(null);
+    assertEquals(ErrorCode.SESSION_EXPIRED, refusal(waiter.call()));
+  }
+
+  @Test
+  @DisplayName("89: a waiter whose key a client deletes does not get the lock")
+  void waiterWhoseKeyIsDeletedFails() throws Exception {
+    Lagging waiter = laggingWaiter();
+    unlock("a/3");
+    waiter.caughtUp().complete(null);
+    assertEquals(ErrorCode.SESSION_EXPIRED, refusal(waiter.call()));
+    assertEquals(List.of("a/1"), rig.keys());
+  }
+
+  @Test
+  void twoAbandonedCallsLeaveTheLockToTheirLeaseUntilItUnlocks() throws Exception {
+    CompletableFuture<Void> arrival = rig.delayProposal();
+    lock(1).cancel(false);
+    CompletableFuture<Void> secondArrival = rig.delayProposal();
+    lock(1).cancel(false);
+    CompletableFuture<Void> cleanUp = rig.delayProposal();
+    arrival.complete(null);
+    secondArrival.complete(null);
+    cleanUp.complete(null);
+
+    CompletableFuture<LockResponse> other = lock(2);
+    assertEquals(List.of("a/1", "a/2"), rig.keys());
+    unlock("a/1");
+    assertEquals("a/2", done(other).getKey().toStringUtf8());
+  }
+
   @Test
   void abandonedCallForAFreeLockLeavesNoKey() throws Exception {
     CompletableFuture<Void> arrival = rig.delayProposal();

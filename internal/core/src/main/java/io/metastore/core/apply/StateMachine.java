@@ -255,9 +255,11 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
     PublishedView newest = StoreMeta.publish(engine);
     // First, or the new tables would count as unchanged for a moment.
     digests.restart(newest.state().appliedIndex());
-    store.publish(newest, AuthTable.read(newest.view()));
-    // The users that were deleted meanwhile are unknown, so all tokens are dropped.
-    listeners.tokens().accept(List.of(new TokenChange.AllDropped()));
+    AuthState auth = AuthTable.read(newest.view());
+    if (mayHaveRevokedTokens(store.auth(), auth)) {
+      listeners.tokens().accept(List.of(new TokenChange.AllDropped()));
+    }
+    store.publish(newest, auth);
     listeners.leases().applied(List.of(new LeaseChange.TimesReplaced()));
     cache.clear();
     foreignKeys.clear();
@@ -268,6 +270,17 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
       listener.published(newest, List.of());
     }
     listeners.members().run();
+  }
+
+  /**
+   * Returns true unless the entries between two states have revoked no token. Each revocation
+   * raises the auth revision. The users alone would not show one that was deleted and added again,
+   * and the revision alone would not show a store that was wrong.
+   */
+  private static boolean mayHaveRevokedTokens(AuthState before, AuthState after) {
+    return before.revision() != after.revision()
+        || before.enabled() != after.enabled()
+        || !before.users().equals(after.users());
   }
 
   /**

@@ -16,8 +16,9 @@ import java.util.function.LongSupplier;
  *
  * <p>Thread-safe. The apply thread adds and removes tokens before the command's effects are
  * published. The table is not part of the replicated state: members forget a token at different
- * times, and all tokens at a restart. A member that applies a token's entry late, as in a replay of
- * its log, counts the delay as time in which the token was not used.
+ * times, and all tokens at a restart, or if a snapshot skips a change of users or roles. A member
+ * that applies a token's entry late, as in a replay of its log, counts the delay as time in which
+ * the token was not used.
  */
 public final class TokenTable {
   private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -15,6 +15,7 @@ import io.metastore.raft.maintenance.DiskGuard;
 import io.metastore.raft.maintenance.DiskHandover;
 import io.metastore.raft.maintenance.FileVerifier;
 import io.metastore.raft.maintenance.GuardedMember;
+import io.metastore.raft.maintenance.RunningHandoverMember;
 import io.metastore.raft.maintenance.SpaceGuard;
 import io.metastore.raft.maintenance.StoreGuard;
 import io.metastore.raft.options.DivergenceOptions;
@@ -22,6 +23,7 @@ import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.snapshot.StoreRepair;
 import io.metastore.raft.snapshot.StoreReplacement;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
@@ -35,6 +37,7 @@ final class Guards {
   private final GuardedMember member;
   private final DivergenceCheck.Peers peers;
   private final DivergenceCheck check;
+  private final RunningHandoverMember handoverMember;
   private final DiskHandover handover;
 
   Guards(
@@ -58,7 +61,9 @@ final class Guards {
             disks,
             options.metrics());
     peers = replication.peers()::ask;
-    handover = new DiskHandover(options.member().name(), member, peers, replication.timer());
+    Duration electionTimeout = options.tuning().electionTimeout();
+    handoverMember = new RunningHandoverMember(member, peers, replication.timer(), electionTimeout);
+    handover = new DiskHandover(options.member().name(), electionTimeout, handoverMember);
     var hashes = new WholeHashes(revision -> clients.readers().hash(views, revision));
     var tables = new TableHashes(views, digests, System::nanoTime);
     long self = directory.identity().memberId();
@@ -82,7 +87,8 @@ final class Guards {
     DivergenceOptions divergence = options.maintenance().divergence();
     var checks =
         new StoreGuard.Checks(
-            check, new DamageResponse(name, member, engine, peers, replacement, repair));
+            check, new DamageResponse(name, member, engine, peers, replacement, repair, handover));
+    member.ratis().peers().senders().stayWhile(handoverMember::isIndispensable);
     new FileVerifier(name, engine, FileVerifier.SOON).start(scope, member.views());
     new StoreGuard(name, divergence, directory, member, checks, replacement, failed).start(scope);
     new DiskGuard(
@@ -94,6 +100,10 @@ final class Guards {
 
   DiskHandover handover() {
     return handover;
+  }
+
+  RunningHandoverMember handoverMember() {
+    return handoverMember;
   }
 
   DivergenceCheck check() {

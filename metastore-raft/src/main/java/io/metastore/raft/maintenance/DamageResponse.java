@@ -19,7 +19,6 @@ import io.metastore.raft.snapshot.StoreReplacement;
 import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -41,9 +40,6 @@ public final class DamageResponse {
   /** Damage that stays is reported again, so that the alert about it does not end. */
   private static final Duration REPORT_INTERVAL = Duration.ofMinutes(30);
 
-  /** A voter must have all but so many entries to get the leadership. */
-  private static final int LAG_ENTRIES_MAX = 1000;
-
   /** Watches that meet damage wait this long for a repair to become possible. */
   private static final Duration WATCH_PATIENCE = Duration.ofMinutes(1);
 
@@ -53,6 +49,7 @@ public final class DamageResponse {
   private final DivergenceCheck.Peers peers;
   private final StoreReplacement replacement;
   private final StoreRepair repair;
+  private final DiskHandover handover;
 
   private @Nullable StorageException reported;
   private long reportedNanos;
@@ -64,7 +61,9 @@ public final class DamageResponse {
       ReplaceableEngine engine,
       DivergenceCheck.Peers peers,
       StoreReplacement replacement,
-      StoreRepair repair) {
+      StoreRepair repair,
+      DiskHandover handover) {
+    this.handover = handover;
     this.replacement = replacement;
     this.repair = repair;
     this.name = name;
@@ -159,12 +158,8 @@ public final class DamageResponse {
   }
 
   private void handOver() throws InterruptedException {
-    ConsensusStatus status = member.log().status();
-    long indexMin = Math.max(1, status.committedIndex() - LAG_ENTRIES_MAX);
-    Map<Long, Long> matched = member.ratis().followers().matchIndex();
-    for (Member other : new RatisMembership(member.ratis()).configuration().members()) {
-      long id = other.getID();
-      if (!other.getIsLearner() && matched.getOrDefault(id, -1L) >= indexMin && isIntact(id)) {
+    for (long id : handover.successors()) {
+      if (isIntact(id)) {
         try {
           MoveLeaderRequest move = MoveLeaderRequest.newBuilder().setTargetID(id).build();
           member.membership().facade().moveLeader(move, ANSWER_MAX).get();

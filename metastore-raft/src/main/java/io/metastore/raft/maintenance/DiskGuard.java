@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Guard against a disk that is slow, or that neither writes nor fails (ADR 41). With either, this
- * member {@linkplain DiskHandover gives up the leadership}. While a disk stalls, the member is also
- * not ready for clients, and lets no lease expire.
+ * member {@linkplain DiskHandover gives up the leadership} if it can. While a disk stalls, the
+ * member is also not ready for clients, and lets no lease expire.
  *
  * <p>Runs as one task.
  */
@@ -42,10 +42,15 @@ public final class DiskGuard {
       LeaseExpirer leaseExpirer,
       DiskHandover handover) {
     this.name = name;
-    this.limit = electionTimeout.compareTo(STALL_MIN) > 0 ? electionTimeout : STALL_MIN;
+    this.limit = limit(electionTimeout);
     this.parts = parts;
     this.leaseExpirer = leaseExpirer;
     this.handover = handover;
+  }
+
+  /** Returns the time after which a disk stalls. */
+  static Duration limit(Duration electionTimeout) {
+    return electionTimeout.compareTo(STALL_MIN) > 0 ? electionTimeout : STALL_MIN;
   }
 
   /** Starts the task in a scope. */

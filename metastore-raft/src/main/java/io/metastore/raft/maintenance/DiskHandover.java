@@ -1,37 +1,30 @@
 package io.metastore.raft.maintenance;
 
 import io.metastore.api.error.ErrorCode;
-import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.DiskQuestion;
+import io.metastore.core.message.MemberReport;
+import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
-import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.disk.HandoverPause;
-import io.metastore.raft.disk.SlowLooks;
 import io.metastore.raft.disk.WatchedDisk;
-import io.metastore.raft.divergence.DivergenceCheck;
-import io.metastore.raft.log.Followers;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handover of the leadership from a slow or stalled disk to a faster one (ADR 41). Writes wait
- * during a transfer, so the leader first makes sure that it would help. It asks the other voters,
- * and each compares the disk of its log with the leader's.
+ * Handover of the leadership from a slow or stalled disk (ADR 41). It has one rule: a quorum must
+ * be able to elect the successor without that disk. Each vote is a write to the disk of a log, and
+ * an election that fails also stops the reads that this leader still serves.
  *
  * <p>Thread-safe; {@link #consider} belongs to the task of the {@link DiskGuard}.
  */
@@ -41,44 +34,39 @@ public final class DiskHandover {
   /** A voter must pass so many probes. A single one may fall into a gap of a busy disk's work. */
   private static final int PROBES = 3;
 
-  /** Pause between the probes, and the shortest time that a voter gets for each. */
+  /** Pause between the probes, and the time for each if no disk stalls. */
   private static final Duration PROBE_TIME = Duration.ofMillis(100);
-
-  /** During a stall, a probe must be so many times faster than the leader's write. */
-  private static final int PROBE_FACTOR = 4;
 
   /** During a stall, no more looks than these count against a voter. */
   private static final int STALL_LOOKS_MAX = 3 * WatchedDisk.LOOKS_IN_LIMIT;
 
-  /** After one write has taken so many times the limit, any voter is better. */
+  /** After one write has taken so many times the limit, even a slow successor is better. */
   private static final int HOPELESS_LIMITS = 8;
 
+  /** A store is current if it lacks at most so many committed entries. */
+  private static final int LAG_ENTRIES_MAX = 1000;
+
   private final String name;
-  private final GuardedMember parts;
-  private final DivergenceCheck.Peers peers;
-  private final Executor probing;
-  private final Semaphore probe = new Semaphore(1);
+  private final HandoverMember member;
+  private final Duration voteSyncMax;
 
   // Written by the guard's task.
-  private volatile HandoverPause pause = HandoverPause.none(System.nanoTime());
+  private volatile HandoverPause pause;
 
   // Set while the member starts.
   private volatile BooleanSupplier slownessTolerated = () -> false;
 
   // Used by the guard's task only.
-  private long askAgainNanos = System.nanoTime();
+  private long askAgainNanos;
 
-  /**
-   * Creates both sides of a member's handovers.
-   *
-   * @param probing runs tasks that wait for the disk
-   */
-  public DiskHandover(
-      String name, GuardedMember parts, DivergenceCheck.Peers peers, Executor probing) {
+  /** Creates both sides of a member's handovers. */
+  public DiskHandover(String name, Duration electionTimeout, HandoverMember member) {
     this.name = name;
-    this.parts = parts;
-    this.peers = peers;
-    this.probing = probing;
+    this.member = member;
+    // A vote takes two syncs and a round trip, and counts only within an election timeout.
+    voteSyncMax = electionTimeout.dividedBy(3);
+    askAgainNanos = member.nanoTime();
+    pause = HandoverPause.none(askAgainNanos);
   }
 
   /**
@@ -87,27 +75,36 @@ public final class DiskHandover {
    * @param limit time after which a disk stalls
    */
   void consider(Duration limit) throws InterruptedException {
-    Duration blocked = parts.disks().blockedFor();
-    SlowLooks looks = parts.disks().log().slowLooks();
-    OptionalInt evidence = looks.evidence();
-    long now = System.nanoTime();
-    if (blocked.compareTo(limit.multipliedBy(HOPELESS_LIMITS)) > 0) {
-      parts.membership().transferLeadership(limit);
-    } else if (!blocked.isZero()) {
+    HandoverMember.Disks disks = member.disks();
+    OptionalInt slowSpan = disks.logLooks().evidence();
+    if (!disks.blockedFor().isZero()) {
+      boolean hopeless = disks.blockedFor().compareTo(limit.multipliedBy(HOPELESS_LIMITS)) > 0;
       // If only the store stalls, a voter's log need not be faster than this one.
-      int slow = parts.disks().log().isBlocked() ? Math.min(looks.inARow(), STALL_LOOKS_MAX) : 0;
-      DiskQuestion question =
-          DiskQuestion.newBuilder().setLooks(slow).setSlowLooks(slow).setStalled(true).build();
-      Set<Long> faster = fasterVoters(question, blocked.dividedBy(PROBE_FACTOR), 1, limit);
-      parts.membership().transferLeadership(limit, faster::contains);
-    } else if (evidence.isPresent()
+      int looks =
+          disks.logStalls() && !hopeless ? Math.min(disks.logLooks().inARow(), STALL_LOOKS_MAX) : 0;
+      Set<Long> successors = successors(question(looks, looks, true), voteSyncMax, hopeless);
+      if (!successors.isEmpty()) {
+        member.transfer(successors, limit);
+      }
+    } else if (slowSpan.isPresent()
         && !isPaused()
         && !slownessTolerated.getAsBoolean()
-        && now - askAgainNanos >= 0) {
-      askAgainNanos = now + limit.toNanos();
-      int span = evidence.getAsInt();
-      leaveSlowDisk(
-          DiskQuestion.newBuilder().setLooks(span).setSlowLooks(looks.among(span)).build(), limit);
+        && member.nanoTime() - askAgainNanos >= 0) {
+      askAgainNanos = member.nanoTime() + limit.toNanos();
+      int looks = slowSpan.getAsInt();
+      Duration probeMax = Collections.min(List.of(PROBE_TIME, voteSyncMax));
+      Set<Long> successors =
+          successors(question(looks, disks.logLooks().among(looks), false), probeMax, false);
+      if (!successors.isEmpty()) {
+        // Also if the transfer fails, because each attempt holds the writes up.
+        pause = pause.next(member.nanoTime());
+        LogLine.warn(LOG)
+            .addKeyValue("name", name)
+            .addKeyValue("path", disks.logPath())
+            .log(
+                "the disk of the log is much slower than those of the others, handing over the leadership");
+        member.transfer(successors, limit);
+      }
     }
   }
 
@@ -118,94 +115,83 @@ public final class DiskHandover {
 
   /** Returns true while this member takes part in no handover, except for a stall. */
   public boolean isPaused() {
-    return !pause.isOver(System.nanoTime());
+    return !pause.isOver(member.nanoTime());
   }
 
-  /**
-   * Hands over only if a quorum can do without this member. Otherwise its disk would still count.
-   */
-  private void leaveSlowDisk(DiskQuestion question, Duration limit) throws InterruptedException {
-    long committed = parts.log().status().committedIndex();
-    int quorum = (parts.log().otherVoters().size() + 1) / 2 + 1;
-    Set<Long> faster = fasterVoters(question, PROBE_TIME, quorum, limit);
-    Map<Long, Long> matched = parts.ratis().followers().matchIndex();
-    faster.removeIf(voter -> matched.getOrDefault(voter, -1L) < committed);
-    if (faster.size() >= quorum) {
-      // Also if the transfer fails, because each attempt holds the writes up.
-      pause = pause.next(System.nanoTime());
-      LogLine.warn(LOG)
-          .addKeyValue("name", name)
-          .addKeyValue("path", parts.disks().log().path())
-          .log(
-              "the disk of the log is much slower than those of the others, handing over the leadership");
-      parts.membership().transferLeadership(limit, faster::contains);
-    }
+  /** Returns the voters that can be elected in the place of this leader, whose store is damaged. */
+  Set<Long> successors() throws InterruptedException {
+    return successors(question(0, 0, true), voteSyncMax, false);
   }
 
-  /** Returns the voters that pass all probes in time; none if fewer than the needed ones do. */
-  private Set<Long> fasterVoters(
-      DiskQuestion question, Duration probeMax, int needed, Duration silenceMax)
+  /** Returns the best of the voters that can be elected; none if the quorum needs a slower disk. */
+  private Set<Long> successors(DiskQuestion question, Duration probeMax, boolean lagTolerated)
       throws InterruptedException {
-    Followers followers = parts.ratis().followers();
-    Set<Long> faster = new HashSet<>(parts.log().otherVoters());
-    faster.removeIf(voter -> !followers.isActive(voter, silenceMax));
-    for (int round = 0; round < PROBES && faster.size() >= needed; round++) {
-      TaskScope.pause(round == 0 ? 0 : PROBE_TIME.toNanos());
-      Map<Long, CompletableFuture<PeerResponse>> answers = new HashMap<>();
-      faster.forEach(
-          voter ->
-              answers.put(
-                  voter,
-                  peers.ask(
-                      voter,
-                      PeerRequest.newBuilder().setDisk(question),
-                      silenceMax.plus(probeMax))));
-      long deadline = System.nanoTime() + probeMax.toNanos();
-      for (var answer : answers.entrySet()) {
-        if (!passes(answer.getValue(), deadline, question.getStalled())) {
-          faster.remove(answer.getKey());
-        }
-      }
+    long committed = member.status().committedIndex();
+    long self = member.status().memberId();
+    Set<Long> able = new HashSet<>(member.answeringVoters().keySet());
+    // This member's vote counts like any other if only its store is in trouble.
+    if (question.getStalled() && !member.disks().logStalls()) {
+      able.add(self);
     }
-    return faster.size() >= needed ? faster : new HashSet<>();
+    var status = PeerRequest.newBuilder().setStatus(PeerNothing.getDefaultInstance()).build();
+    Map<Long, PeerResponse> reports =
+        isQuorum(able) ? member.ask(able, status, probeMax) : Map.of();
+    for (int round = 0; round < PROBES && isQuorum(able); round++) {
+      member.pause(round == 0 ? Duration.ZERO : PROBE_TIME);
+      var answers = member.ask(able, PeerRequest.newBuilder().setDisk(question).build(), probeMax);
+      able.removeIf(voter -> !passes(question, of(answers, voter), of(reports, voter)));
+    }
+    // The successor serves only once a quorum has its first entry, and so all earlier ones.
+    Map<Long, Long> matched = member.answeringVoters();
+    able.removeIf(
+        voter -> voter != self && !lagTolerated && matched.getOrDefault(voter, -1L) < committed);
+    if (!isQuorum(able)) {
+      return Set.of();
+    }
+    able.removeIf(voter -> voter == self || !mayLead(of(reports, voter).getReport()));
+    Set<Long> current = new HashSet<>(able);
+    current.removeIf(voter -> !isCurrent(of(reports, voter), committed));
+    return current.isEmpty() && question.getStalled() ? able : current;
   }
 
-  private static boolean passes(
-      CompletableFuture<PeerResponse> answer, long deadlineNanos, boolean stalled)
-      throws InterruptedException {
-    try {
-      return answer.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS).getNumber() == 1;
-    } catch (TimeoutException slow) {
-      return false;
-    } catch (ExecutionException e) {
-      // A member of an earlier release cannot tell. It declines the transfer if it stalls too.
-      return stalled
-          && e.getCause() instanceof MetastoreException refused
-          && refused.code() == ErrorCode.NOT_CAPABLE;
-    }
+  private boolean isQuorum(Set<Long> able) {
+    return member.voters().stream()
+        .allMatch(voters -> 2 * voters.stream().filter(able::contains).count() > voters.size());
   }
 
-  /** Answers whether this member is fit to take over, after a probe of its disk. Does not block. */
+  private static DiskQuestion question(int looks, int slow, boolean stalled) {
+    return DiskQuestion.newBuilder().setLooks(looks).setSlowLooks(slow).setStalled(stalled).build();
+  }
+
+  private static PeerResponse of(Map<Long, PeerResponse> answers, long voter) {
+    return answers.getOrDefault(voter, PeerResponse.getDefaultInstance());
+  }
+
+  private static boolean passes(DiskQuestion question, PeerResponse answer, PeerResponse status) {
+    // A member of release 0.5.0 makes no probe, but it reports a stall.
+    return answer.getError().equals(ErrorCode.NOT_CAPABLE.name())
+        ? question.getStalled() && status.hasStatus() && mayLead(status.getReport())
+        : answer.getNumber() == 1;
+  }
+
+  private static boolean mayLead(MemberReport report) {
+    return !report.getCorrupt() && report.getDiskTrouble().isEmpty();
+  }
+
+  private static boolean isCurrent(PeerResponse status, long committed) {
+    return status.hasStatus()
+        && !status.getReport().getDamaged()
+        && status.getStatus().getRaftAppliedIndex() >= committed - LAG_ENTRIES_MAX;
+  }
+
+  /** Answers whether this member can vote quickly, after a probe of its disk. Does not block. */
   public CompletableFuture<Boolean> answer(DiskQuestion question) {
-    WatchedDisk disk = parts.disks().log();
+    HandoverMember.Disks disks = member.disks();
     boolean fit =
-        parts.ratis().peers().settings().electable().getAsBoolean()
+        !disks.logStalls()
             && (question.getStalled() || !isPaused())
-            && disk.slowLooks().isMuchFaster(question.getLooks(), question.getSlowLooks());
+            && disks.logLooks().isMuchFaster(question.getLooks(), question.getSlowLooks());
     // A probe is needed because a follower writes nothing while its leader waits for a disk.
-    return fit
-        ? CompletableFuture.supplyAsync(() -> probeAlone(disk), probing)
-        : CompletableFuture.completedFuture(false);
-  }
-
-  private boolean probeAlone(WatchedDisk disk) {
-    if (!probe.tryAcquire()) {
-      return false;
-    }
-    try {
-      return disk.probe();
-    } finally {
-      probe.release();
-    }
+    return fit ? member.probe() : CompletableFuture.completedFuture(false);
   }
 }

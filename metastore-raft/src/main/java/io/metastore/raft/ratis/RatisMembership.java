@@ -82,6 +82,19 @@ public final class RatisMembership implements ClusterLog {
         .toList();
   }
 
+  /** Returns the ids of the voters, and during a change also those of the former voters. */
+  public List<Set<Long>> electorates() {
+    RaftConfiguration now = ratis.configuration();
+    return Stream.of(now.getCurrentPeers(), now.getPreviousPeers())
+        .filter(voters -> !voters.isEmpty())
+        .map(
+            voters ->
+                voters.stream()
+                    .map(peer -> RatisIds.member(peer.getId()))
+                    .collect(Collectors.toSet()))
+        .toList();
+  }
+
   private static List<Member> members(RaftConfiguration now) {
     return Stream.concat(
             now.getCurrentPeers().stream().map(peer -> member(peer, false)),

@@ -99,7 +99,7 @@ public final class EntrySender extends LogAppenderBase {
     this.term = division.getInfo().getCurrentTerm();
     this.requests =
         new AppendRequests(this, new SendLimit(this, senders), peers.leaderships(), term);
-    this.heartbeats = new Heartbeats(this, requests, peers, connectivity);
+    this.heartbeats = new Heartbeats(this, senders, requests, peers, connectivity);
     this.notices = new SnapshotNotices(this, peers, term, ANSWER_MAX);
     this.progress = new FollowerProgress(follower, peers.settings().member().incarnation(), term);
   }

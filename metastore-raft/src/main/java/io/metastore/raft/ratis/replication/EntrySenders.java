@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /** Running senders of a leader, one for each follower. Thread-safe. */
@@ -17,6 +18,17 @@ public final class EntrySenders {
   private final Set<RaftPeerId> replicas = ConcurrentHashMap.newKeySet();
   private final AtomicLong calls = new AtomicLong();
   private volatile Duration readLeaseMax = Duration.ofMillis(25);
+  // Set while the member starts.
+  private volatile LongPredicate indispensable = term -> false;
+
+  /** Sets the test of whether a leader must stay in a term, because no other can be elected. */
+  public void stayWhile(LongPredicate indispensableInTerm) {
+    indispensable = indispensableInTerm;
+  }
+
+  boolean mustStay(long term) {
+    return indispensable.test(term);
+  }
 
   /** Returns the time in which the read leases of earlier terms end. Older members rely on it. */
   public Duration readLeaseMax() {

@@ -58,6 +58,7 @@ public final class Heartbeats {
   private record Accepted(long sentNanos, boolean oneWay) {}
 
   private final EntrySender sender;
+  private final EntrySenders senders;
   private final AppendRequests requests;
   private final Peers peers;
   private final ConnectivityMonitor connectivity;
@@ -75,8 +76,13 @@ public final class Heartbeats {
   private volatile @Nullable Accepted accepted;
 
   Heartbeats(
-      EntrySender sender, AppendRequests requests, Peers peers, ConnectivityMonitor connectivity) {
+      EntrySender sender,
+      EntrySenders senders,
+      AppendRequests requests,
+      Peers peers,
+      ConnectivityMonitor connectivity) {
     this.sender = sender;
+    this.senders = senders;
     this.requests = requests;
     this.peers = peers;
     this.connectivity = connectivity;
@@ -133,11 +139,13 @@ public final class Heartbeats {
   /**
    * Returns true if this member was elected and cannot apply the log, because a disk stalls or its
    * store is being replaced. A transfer of the leadership needs a committed first entry, which may
-   * never come. So the leader falls silent, and the others elect a new one.
+   * never come. So the leader falls silent, and the others elect a new one. It does not if they
+   * would need its stalled disk for that.
    */
   private boolean isStuck() {
     if (peers.settings().electable().getAsBoolean()
-        || sender.getServer().getInfo().isLeaderReady()) {
+        || sender.getServer().getInfo().isLeaderReady()
+        || senders.mustStay(requests.term())) {
       return false;
     }
     LOG.debug("no heartbeat of {}, because this member cannot apply the log", sender);

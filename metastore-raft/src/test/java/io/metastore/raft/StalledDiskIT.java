@@ -5,9 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.raft.disk.WatchedDisk;
+import io.metastore.raft.ratis.RatisMembership;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,6 +89,46 @@ final class StalledDiskIT {
     assertLeaderStays();
     other.close();
     assertLeaderHandsOver();
+  }
+
+  /** Restarts a follower with a store that commits only while the gate is open, and elects it. */
+  private void electBehind(Semaphore gate, String name) throws Exception {
+    cluster.stop(name);
+    IntConsumer pass =
+        commit -> {
+          gate.acquireUninterruptibly();
+          gate.release();
+        };
+    RaftNode next = (RaftNode) cluster.start(name, new HookedProvider("memory", pass, () -> {}));
+    cluster.awaitReady();
+    cluster.stop(followers.getFirst());
+    gate.acquire();
+    writes.add(next.disks.log().write());
+    Nodes.put(leader, "key", "held");
+    long id = next.replication.log().status().memberId();
+    leader.replication.membership().transferLeadership(Nodes.TIMEOUT, voter -> voter == id);
+    TestCluster.until("it leads", () -> next.replication.log().status().isLeader());
+    leader = next;
+  }
+
+  @Test
+  void aLeaderThatStallsBeforeItServesFallsSilentOnlyIfTheOthersAreAQuorum() throws Exception {
+    start(3);
+    Semaphore gate = new Semaphore(1);
+    try {
+      electBehind(gate, followers.getLast());
+      TestCluster.until("the disk stalls", leader.disks.log()::isStalled);
+      long stalledNanos = System.nanoTime();
+      RatisMembership log = new RatisMembership(leader.replication.ratis());
+      assertFalse(log.isLeaderReady());
+      TestCluster.until(
+          "its heartbeats go on",
+          () -> !log.answeredSince(stalledNanos + Duration.ofSeconds(1).toNanos()).isEmpty());
+      cluster.start(followers.getFirst());
+      TestCluster.until("it follows", () -> !leader.replication.log().status().isLeader());
+    } finally {
+      gate.release();
+    }
   }
 
   @Test

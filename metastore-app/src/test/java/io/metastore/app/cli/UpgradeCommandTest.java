@@ -45,6 +45,7 @@ final class UpgradeCommandTest {
   private final TestServer server = new TestServer();
   private final FakeUpgrades upgrades = server.node().upgrades();
   private final String endpoint = "127.0.0.1:" + server.server().addresses().getFirst().getPort();
+  private final String named = "Cluster at http://" + endpoint + "\n";
 
   private record Result(int exitCode, String out, String err) {}
 
@@ -85,7 +86,7 @@ final class UpgradeCommandTest {
         The version cannot be raised, because there is no answer from c: start or remove each such \
         member; version 3 is not supported by n2: restart each such member with the new release.
         """;
-    assertEquals(new Result(0, table, ""), upgrade("status", "--endpoints=" + endpoint));
+    assertEquals(new Result(0, table, named), upgrade("status", "--endpoints=" + endpoint));
   }
 
   @Test
@@ -95,7 +96,8 @@ final class UpgradeCommandTest {
         """
         {"version":2,"target":3,"members":[{"id":"a","name":"n\\"1","min":2,"max":3}]}
         """;
-    assertEquals(new Result(0, json, ""), upgrade("status", "--json", "--endpoints=" + endpoint));
+    assertEquals(
+        new Result(0, json, named), upgrade("status", "--json", "--endpoints=" + endpoint));
   }
 
   @Test
@@ -105,8 +107,10 @@ final class UpgradeCommandTest {
     assertTrue(upgrade("status", to).out().contains("finalize` raises the version to 3"));
     assertEquals(2, upgrades.version());
     assertEquals(
-        new Result(0, "The cluster version is raised from 2 to 3.\n", ""), upgrade("finalize", to));
-    assertEquals(new Result(0, "The cluster version is 3 already.\n", ""), upgrade("finalize", to));
+        new Result(0, "The cluster version is raised from 2 to 3.\n", named),
+        upgrade("finalize", to));
+    assertEquals(
+        new Result(0, "The cluster version is 3 already.\n", named), upgrade("finalize", to));
     assertTrue(upgrade("status", to).out().contains("This is the newest version"));
   }
 
@@ -143,9 +147,10 @@ final class UpgradeCommandTest {
           upgrade("finalize", "--endpoints=" + String.join(",", down, oldUrl, endpoint));
       assertEquals(0, result.exitCode(), result::toString);
       List<String> lines = result.err().lines().toList();
-      assertEquals(2, lines.size(), result::toString);
+      assertEquals(3, lines.size(), result::toString);
       assertTrue(lines.getFirst().contains(down + " does not answer: "), result::toString);
-      assertEquals(unknown + "; trying the next endpoint", lines.getLast());
+      assertEquals(unknown + "; trying the next endpoint", lines.get(1));
+      assertEquals(named.strip(), lines.getLast());
       assertEquals(3, upgrades.version());
     } finally {
       old.shutdownNow();
@@ -202,7 +207,9 @@ final class UpgradeCommandTest {
       assertEquals(refusal, upgrade("status", to, "--user=app:pw"));
       assertEquals(
           new Result(
-              0, "The cluster version is " + ClusterVersion.NEWEST.number() + " already.\n", ""),
+              0,
+              "The cluster version is " + ClusterVersion.NEWEST.number() + " already.\n",
+              "Cluster at " + url + "\n"),
           upgrade("finalize", to, "--user=root:pw"));
     }
   }

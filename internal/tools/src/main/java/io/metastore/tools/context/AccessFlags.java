@@ -1,6 +1,7 @@
 package io.metastore.tools.context;
 
 import io.metastore.api.ConnectOptions;
+import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.SafeText;
 import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;
@@ -130,14 +131,25 @@ public final class AccessFlags {
     return inOneCluster(typed().complete(context, streams), streams);
   }
 
-  /** Returns the flags, completed only from a context that {@code --context} names. */
-  public ClusterAccess resolveNamed(StandardStreams streams) throws IOException {
-    return inOneCluster(named(streams), streams);
-  }
-
-  /** Like {@link #resolveNamed}, but keeps all endpoints. See {@link #requireOneCluster}. */
+  /**
+   * Returns the flags, completed only from a context that {@code --context} names. Keeps all
+   * endpoints; see {@link #requireOneCluster}.
+   *
+   * @throws CommandFailure if no flag names a cluster, and {@link #resolve} would take another one
+   *     than the default
+   */
   public ClusterAccess named(StandardStreams streams) throws IOException {
-    return typed().completeNamed(context, streams);
+    ClusterAccess named = typed().completeNamed(context, streams);
+    if (!namesCluster()) {
+      ClusterAccess chosen = typed().complete(null, streams);
+      if (!chosen.isLocal()) {
+        throw CommandFailure.usage(
+            ("a context or ETCDCTL_ENDPOINTS chooses %s, but this command needs a flag for that:"
+                    + " name the cluster with --context or --endpoints")
+                .formatted(String.join(",", chosen.endpoints())));
+      }
+    }
+    return named;
   }
 
   /** Refuses several {@code --endpoints} flags if they answer for different clusters. */
@@ -168,6 +180,11 @@ public final class AccessFlags {
     // The terminal must not ask for the password again.
     user.ifPresent(login -> chosen.put("password", login.password()));
     return new ClusterAccess(chosen).over(access);
+  }
+
+  /** Returns true if {@code --context} or {@code --endpoints} is given. */
+  public boolean namesCluster() {
+    return namesContext() || settings.containsKey("endpoints");
   }
 
   /** Returns true if {@code --context} is given. */

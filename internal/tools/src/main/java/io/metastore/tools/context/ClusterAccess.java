@@ -131,6 +131,11 @@ public record ClusterAccess(Map<String, String> settings) {
     return Stream.of(get("endpoints").orElse(LOCAL).split(",", -1)).map(String::strip).toList();
   }
 
+  /** Returns true if the only endpoint is the default. */
+  boolean isLocal() {
+    return normal(urls("http://")).equals(List.of("http://" + LOCAL));
+  }
+
   /** Returns these settings with defaults. A password belongs to the user beside it. */
   public ClusterAccess over(ClusterAccess defaults) {
     Map<String, String> all = new HashMap<>(defaults.settings);

@@ -14,6 +14,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Client of the service for the cluster version. It keeps to the first endpoint that answers.
@@ -26,11 +27,13 @@ final class UpgradeClient {
   private final ConnectOptions options;
   private final Deque<URI> endpoints;
   private final PrintWriter err;
+  // The endpoint that was named last; null before the first answer.
+  private @Nullable URI named;
 
   /**
    * Creates a client that is not connected.
    *
-   * @param err gets a line for each endpoint that is passed over
+   * @param err gets a line for each endpoint that is passed over, and for the one that answers
    */
   UpgradeClient(ConnectOptions options, PrintWriter err) {
     this.options = options;
@@ -48,7 +51,12 @@ final class UpgradeClient {
       URI endpoint = endpoints.getFirst();
       try (RemoteMember member = RemoteMember.open(endpoint, options)) {
         member.logIn();
-        return member.call(method, UpgradeRequest.getDefaultInstance(), TIMEOUT);
+        UpgradeStatus status = member.call(method, UpgradeRequest.getDefaultInstance(), TIMEOUT);
+        if (!endpoint.equals(named)) {
+          named = endpoint;
+          err.println("Cluster at " + endpoint);
+        }
+        return status;
       } catch (StatusRuntimeException e) {
         String failure = endpoint + " " + describe(e.getStatus());
         if (refusesUser(e) || endpoints.size() == 1) {

@@ -29,7 +29,8 @@ import picocli.CommandLine.Spec;
     })
 public final class UpgradeCommand implements Runnable {
   private static final String ENDPOINTS =
-      "--endpoints may have several URLs, separated by commas. They are tried in turn.";
+      "The cluster is chosen as for `metastore get`, and named on standard error. Several"
+          + " endpoints are tried in turn.";
 
   private final PrintStream out;
   private final StandardStreams streams;
@@ -97,7 +98,7 @@ public final class UpgradeCommand implements Runnable {
 
   private UpgradeClient client(AccessFlags members) throws IOException {
     return new UpgradeClient(
-        members.resolveNamed(streams).connection(streams), spec.commandLine().getErr());
+        members.resolve(streams).connection(streams), spec.commandLine().getErr());
   }
 
   private static UpgradeStatus unobstructed(UpgradeStatus status) throws IOException {

@@ -12,8 +12,9 @@ import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
 import io.metastore.protocol.Call;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
+import java.net.URI;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;
@@ -41,6 +42,11 @@ public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
     void received(long received, long remaining);
   }
 
+  /** Returns the client URL of the member. */
+  public URI endpoint() {
+    return member.endpoints().getFirst();
+  }
+
   /**
    * Waits until the member has all writes that were acknowledged before the call, for the request
    * timeout at most.
@@ -49,7 +55,7 @@ public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
    * @throws IOException if a file for TLS cannot be used
    */
   public Optional<String> awaitCurrent() throws IOException {
-    try (RemoteMember sender = RemoteMember.open(member.endpoints().getFirst(), member)) {
+    try (RemoteMember sender = RemoteMember.open(endpoint(), member)) {
       sender.logIn();
       requireCurrent(sender, member.requestTimeout());
       return Optional.empty();
@@ -97,29 +103,20 @@ public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
    * @throws IOException if the member cannot be reached, refuses or breaks off, or the stream fails
    */
   public void copyTo(OutputStream out, Progress progress) throws IOException {
-    try (RemoteMember sender = RemoteMember.open(member.endpoints().getFirst(), member)) {
-      sender.logIn();
-      Iterator<SnapshotResponse> pieces = pieces(sender, ownFormat, /* checkpoint= */ ownFormat);
-      long received = 0;
-      // ByteString.writeTo would allocate a copy of each piece.
+    try (InputStream in = new SnapshotDownload(this, progress, null)) {
+      // InputStream.transferTo would write smaller parts.
       byte[] buffer = new byte[128 << 10];
-      while (pieces.hasNext()) {
-        SnapshotResponse piece = pieces.next();
-        ByteString blob = piece.getBlob();
-        for (ByteBuffer rest = blob.asReadOnlyByteBuffer(); rest.hasRemaining(); ) {
-          int part = Math.min(rest.remaining(), buffer.length);
-          rest.get(buffer, 0, part);
-          out.write(buffer, 0, part);
-        }
-        received += blob.size();
-        progress.received(received, piece.getRemainingBytes());
+      for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+        out.write(buffer, 0, read);
       }
-    } catch (StatusRuntimeException e) {
-      throw new IOException(
-          member.endpoints().getFirst()
-              + " sent no complete snapshot: "
-              + RemoteMember.reason(e.getStatus()),
-          e);
     }
+  }
+
+  /**
+   * Returns the snapshot as a stream, which the caller closes. A read throws if the member cannot
+   * be reached, refuses or breaks off, and at the end of etcd's format if the hash is wrong.
+   */
+  public InputStream open(Progress progress) throws IOException {
+    return new SnapshotDownload(this, progress, new SnapshotCheck());
   }
 }

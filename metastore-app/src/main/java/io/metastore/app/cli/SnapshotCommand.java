@@ -1,6 +1,6 @@
 package io.metastore.app.cli;
 
-import io.metastore.tools.SnapshotVerifyCommand;
+import io.metastore.tools.operation.SnapshotVerifyCommand;
 import io.metastore.tools.terminal.StandardStreams;
 import java.io.PrintStream;
 import picocli.CommandLine;
@@ -30,9 +30,9 @@ final class SnapshotCommand implements Runnable {
   static CommandLine commandLine(PrintStream out, StandardStreams streams) {
     return new CommandLine(new SnapshotCommand())
         .addSubcommand(new SnapshotSaveCommand(out, streams))
-        .addSubcommand(new SnapshotStatusCommand(out))
-        .addSubcommand(SnapshotRestoreCommand.commandLine(streams.environment(), out))
-        .addSubcommand(new SnapshotVerifyCommand(out));
+        .addSubcommand(new SnapshotStatusCommand(out, streams))
+        .addSubcommand(SnapshotRestoreCommand.commandLine(streams, out))
+        .addSubcommand(new SnapshotVerifyCommand(out, streams));
   }
 
   @Override

@@ -18,13 +18,14 @@ import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.StartException;
 import io.metastore.tools.ArchivePoint;
+import io.metastore.tools.operation.PipePath;
+import io.metastore.tools.terminal.StandardStreams;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +70,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
           "audit-log",
           "config-file");
 
-  private final Map<String, String> environment;
+  private final StandardStreams streams;
   private final PrintStream out;
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -78,7 +79,8 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
       paramLabel = "<file>",
       description =
           "Snapshot of MetaStore or of etcd, the data directory of a stopped etcd, or the directory of an archive."
-              + " An archive or a scheduled snapshot may be in a bucket: s3://bucket/prefix")
+              + " An archive or a scheduled snapshot may be in a bucket: s3://bucket/prefix."
+              + " - reads a snapshot from standard input.")
   private String source = "";
 
   @Option(
@@ -103,6 +105,13 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
   private boolean markCompacted;
 
   @Option(
+      names = "--disable-auth",
+      description =
+          "Turn authentication off, for example if the root password is lost. Users and roles stay."
+              + " Use it for all members.")
+  private boolean disableAuth;
+
+  @Option(
       names = "--skip-hash-check",
       description = "Accept the database file of a stopped etcd, which has no hash at its end.")
   private boolean skipHashCheck;
@@ -113,14 +122,13 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
       description = "The --wal-dir of the etcd whose data directory is restored, if it had one.")
   private @Nullable Path etcdWal;
 
-  private SnapshotRestoreCommand(Map<String, String> environment, PrintStream out) {
-    this.environment = environment;
+  private SnapshotRestoreCommand(StandardStreams streams, PrintStream out) {
+    this.streams = streams;
     this.out = out;
   }
 
-  static CommandLine commandLine(Map<String, String> environment, PrintStream out) {
-    CommandSpec command =
-        CommandSpec.forAnnotatedObject(new SnapshotRestoreCommand(environment, out));
+  static CommandLine commandLine(StandardStreams streams, PrintStream out) {
+    CommandSpec command = CommandSpec.forAnnotatedObject(new SnapshotRestoreCommand(streams, out));
     ArgGroupSpec.Builder flags =
         ArgGroupSpec.builder().heading("%nSettings of the member:%n").validate(false);
     int order = 0;
@@ -142,9 +150,12 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     RestorePoint until = point == null ? RestorePoint.NEWEST : ArchivePoint.parse(spec, point);
     Optional<Location> remote = ArchivePoint.remote(spec, source);
     Path file = Path.of(remote.isEmpty() ? source : "");
-    boolean isArchive = remote.map(url -> url.path().isEmpty()).orElse(Files.isDirectory(file));
-    boolean ofEtcd = remote.isEmpty() && EtcdDirectory.isOne(file);
-    if (remote.isEmpty()) {
+    Optional<PipePath> pipe = PipePath.input(file, streams);
+    boolean isPath = remote.isEmpty() && pipe.isEmpty();
+    boolean isArchive =
+        remote.map(url -> url.path().isEmpty()).orElse(isPath && Files.isDirectory(file));
+    boolean ofEtcd = isPath && EtcdDirectory.isOne(file);
+    if (isPath) {
       DatabasePlaceholder.refuseAsBackup(file);
     }
     if (etcdWal != null && !ofEtcd) {
@@ -157,18 +168,8 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
           spec.commandLine(),
           "--until needs the directory of an archive, not " + (ofEtcd ? "that of etcd" : "a file"));
     }
-    ServerConfig config = ServerConfig.ofRestore(SettingFlags.given(spec), environment);
-    StorageEngines engines = StorageEngines.installed(config);
-    MemberRestore restore =
-        new MemberRestore(
-            config.member().name(),
-            config.member().dataDirectory(),
-            new EngineOptions(
-                engines.named(config.engine().name(), config.spelled("storage")),
-                config.engine().settings()),
-            config.cluster(),
-            config.engine().log().directory(),
-            engines::find);
+    ServerConfig config = ServerConfig.ofRestore(SettingFlags.given(spec), streams.environment());
+    MemberRestore restore = restoreOf(config);
     AuditLog audit = AuditLog.OFF;
     AuditLine.Outcome outcome = AuditLine.Outcome.FAILED;
     try {
@@ -181,7 +182,10 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
       } else if (remote.isPresent()) {
         print(restore, restore.run(BackupFile.open(remote.get()), bump));
       } else {
-        try (SnapshotFile snapshot = SnapshotFile.open(file, !skipHashCheck)) {
+        try (SnapshotFile snapshot =
+            pipe.isPresent()
+                ? pipe.get().read(!skipHashCheck, scratch(restore.dataDirectory(), pipe.get()))
+                : SnapshotFile.open(file, !skipHashCheck)) {
           print(restore, restore.run(snapshot.contents(), bump));
         }
       }
@@ -191,12 +195,46 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
       spec.commandLine().getErr().println("metastore: " + config.describe(e));
       return CommandLineInterface.exitCode(e);
     } finally {
-      audit.add(
-          new AuditLine("SnapshotRestore", outcome)
-              .with("system_user", System.getProperty("user.name", ""))
-              .with("file", remote.orElseGet(() -> Location.of(file.toAbsolutePath()))));
+      Object read =
+          pipe.isPresent()
+              ? pipe.get()
+              : remote.orElseGet(() -> Location.of(file.toAbsolutePath()));
+      audit.add(auditLine(outcome, read));
       audit.close();
     }
+  }
+
+  private MemberRestore restoreOf(ServerConfig config) throws StartException {
+    StorageEngines engines = StorageEngines.installed(config);
+    return new MemberRestore(
+        config.member().name(),
+        config.member().dataDirectory(),
+        new EngineOptions(
+            engines.named(config.engine().name(), config.spelled("storage")),
+            config.engine().settings()),
+        config.cluster(),
+        config.engine().log().directory(),
+        engines::find,
+        disableAuth);
+  }
+
+  /**
+   * Returns a folder for a copy of the stream, if possible on the disk that gets the data anyway.
+   */
+  private static Path scratch(Path dataDirectory, PipePath pipe) {
+    Path folder = dataDirectory.toAbsolutePath();
+    while (folder != null && !Files.isDirectory(folder)) {
+      folder = folder.getParent();
+    }
+    return folder != null && Files.isWritable(folder) ? folder : pipe.scratch();
+  }
+
+  private AuditLine auditLine(AuditLine.Outcome outcome, Object file) {
+    AuditLine line =
+        new AuditLine("SnapshotRestore", outcome)
+            .with("system_user", System.getProperty("user.name", ""))
+            .with("file", file);
+    return disableAuth ? line.with("auth", "disabled") : line;
   }
 
   private void takeOver(MemberRestore restore, Path file) throws IOException, StartException {
@@ -218,7 +256,13 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
         "Member %s restored in %s: revision %d, %d keys"
             .formatted(restore.name(), restore.dataDirectory(), store.revision(), store.keys()));
     if (store.hasAlarms()) {
-      out.println("The snapshot has raised alarms, which may forbid writes: etcdctl alarm list");
+      out.println("The snapshot has raised alarms, which may forbid writes: metastore alarm list");
+    }
+    if (disableAuth) {
+      out.println("Authentication is off: every client can read and change everything.");
+      out.println(
+          "Restore all members with --disable-auth, and start them where only you can reach them."
+              + " Then run `metastore user passwd root` and `metastore auth enable`.");
     }
   }
 }

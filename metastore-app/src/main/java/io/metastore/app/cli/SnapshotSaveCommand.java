@@ -2,19 +2,19 @@ package io.metastore.app.cli;
 
 import io.metastore.api.Bytes;
 import io.metastore.api.ConnectOptions;
-import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.StorageException;
 import io.metastore.app.config.ConfigException;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.plugin.StorageEngines;
 import io.metastore.backup.BackupSource;
 import io.metastore.backup.file.BackupFile;
+import io.metastore.backup.snapshot.CopyingStream;
 import io.metastore.backup.snapshot.SnapshotFile;
 import io.metastore.backup.snapshot.SnapshotFormat;
-import io.metastore.client.RemoteSnapshot;
 import io.metastore.core.task.Failures;
 import io.metastore.protocol.file.NewFile;
 import io.metastore.raft.backup.LoadedStore;
+import io.metastore.raft.backup.ScratchFolder;
 import io.metastore.raft.backup.StoppedMember;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.FileErrors;
@@ -23,16 +23,22 @@ import io.metastore.tools.ProgressLine;
 import io.metastore.tools.SnapshotFigures;
 import io.metastore.tools.SnapshotFormats;
 import io.metastore.tools.context.AccessFlags;
+import io.metastore.tools.operation.PipeOutput;
+import io.metastore.tools.operation.PipePath;
 import io.metastore.tools.terminal.SafeText;
 import io.metastore.tools.terminal.StandardStreams;
+import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.file.Files;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -50,17 +56,24 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Save the store of a running member to a file.",
+      "Save the store of a running member to a file or a pipe.",
+      "The cluster is chosen as for `metastore get`. Of several endpoints, the first one that has"
+          + " all acknowledged writes is saved. The output names it as the source.",
       "The member goes on working. The file gets its name when it is complete, on the disk and"
-          + " checked. An etcd server can be saved as well. --endpoints must be one member."
+          + " checked. An etcd server can be saved as well."
     })
 final class SnapshotSaveCommand implements Callable<Integer> {
+  private static final String WAITING = "the member copies its store ...";
+
   private final StandardStreams streams;
   private final PrintStream out;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(paramLabel = "<file>", description = "File to write.")
+  @Parameters(
+      paramLabel = "<file>",
+      description =
+          "File to write, or - for standard output. With a pipe, all messages go to standard error.")
   private Path file = Path.of("");
 
   @Mixin private AccessFlags member = new AccessFlags();
@@ -108,12 +121,6 @@ final class SnapshotSaveCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws ConfigException, StartException, IOException {
-    ConnectOptions connection = member.named(streams).connection(streams);
-    if (connection.endpoints().size() > 1) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "--endpoints must be one member, because members may be at different revisions");
-    }
     if (requireCurrent && !dataDirectory.isEmpty()) {
       throw new ParameterException(
           spec.commandLine(), "--require-current needs a running member, not --data-dir");
@@ -122,57 +129,120 @@ final class SnapshotSaveCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--salvage needs the --data-dir of a stopped member");
     }
-    try (NewFile saved = NewFile.begin(file, overwrite)) {
-      if (dataDirectory.isEmpty()) {
-        saveRunning(new RemoteSnapshot(connection, format == SnapshotFormat.METASTORE), saved);
-      } else {
-        copyStopped(saved);
-      }
-      Map<String, Object> status = complete(saved);
-      if (json) {
-        SnapshotFigures.printJson(status, out);
-      } else {
-        out.println("Snapshot saved at " + file);
-        SnapshotFigures.printTable(status, out);
-      }
+    if (!dataDirectory.isEmpty() && member.namesCluster()) {
+      err().println("metastore: --context and --endpoints are ignored with --data-dir");
+    }
+    Optional<PipePath> pipe = PipePath.output(file, streams);
+    if (pipe.isPresent()) {
+      print(saveTo(pipe.get()), "Snapshot written to " + pipe.get(), streams.err());
+    } else {
+      print(saveToFile(), "Snapshot saved at " + file, out);
     }
     return 0;
   }
 
-  /** A member without a majority can be saved, because it may have the last copy of the data. */
-  private void saveRunning(RemoteSnapshot snapshot, NewFile to) throws IOException {
-    Optional<String> doubt =
-        snapshot
-            .awaitCurrent()
-            .map(
-                reason ->
-                    "%s is not known to be current (%s)"
-                        .formatted(snapshot.member().endpoints().getFirst(), reason));
-    if (doubt.isPresent() && requireCurrent) {
-      throw new IOException(doubt.get());
+  private PrintWriter err() {
+    return spec.commandLine().getErr();
+  }
+
+  private void print(Map<String, Object> figures, String heading, PrintStream to) {
+    if (json) {
+      SnapshotFigures.printJson(figures, to);
+    } else {
+      to.println(heading);
+      SnapshotFigures.printTable(figures, to);
     }
-    fetch(snapshot, to);
-    if (doubt.isPresent()) {
-      try (SnapshotFile fetched = SnapshotFile.open(to.temporary(), true)) {
-        if (fetched.contents().header().getRevision() <= 1) {
-          throw new IOException(doubt.get() + ", and its store is empty; use another member");
+  }
+
+  private Map<String, Object> saveToFile() throws ConfigException, StartException, IOException {
+    try (NewFile saved = NewFile.begin(file, overwrite)) {
+      String source;
+      try (OutputStream stream = new BufferedOutputStream(saved.write())) {
+        source =
+            dataDirectory.isEmpty()
+                ? fetch(stream, saved.temporary())
+                : copyStopped(stream, saved.folder());
+      }
+      Map<String, Object> figures = complete(saved);
+      figures.put("source", source);
+      return figures;
+    }
+  }
+
+  private Map<String, Object> saveTo(PipePath pipe)
+      throws ConfigException, StartException, IOException {
+    try (PipeOutput stream = pipe.write()) {
+      String source =
+          dataDirectory.isEmpty()
+              ? relay(stream, pipe.scratch())
+              : copyStopped(stream, pipe.scratch());
+      stream.complete();
+      Map<String, Object> figures = new LinkedHashMap<>();
+      figures.put("format", format.name().toLowerCase(Locale.ROOT));
+      figures.put("totalSize", stream.bytes());
+      figures.put("source", source);
+      return figures;
+    }
+  }
+
+  private RunningSource running() throws IOException {
+    ConnectOptions cluster = member.resolve(streams).connection(streams);
+    RunningSource source = RunningSource.choose(cluster, format == SnapshotFormat.METASTORE, err());
+    if (source.doubt().isPresent() && requireCurrent) {
+      throw new IOException(source.doubt().get());
+    }
+    return source;
+  }
+
+  /** Writes what a running member sends to the stream of a file. Returns the member's URL. */
+  private String fetch(OutputStream to, Path written) throws IOException {
+    RunningSource source = running();
+    try (ProgressLine progress = ProgressLine.on(err())) {
+      progress.print(WAITING);
+      source.snapshot().copyTo(to, progress);
+    }
+    to.flush();
+    if (source.doubt().isPresent()) {
+      try (SnapshotFile fetched = SnapshotFile.open(written, true)) {
+        source.requireData(fetched);
+      }
+    }
+    source.warn(err());
+    return source.snapshot().endpoint().toString();
+  }
+
+  /** Checks what a running member sends on its way to a pipe. Returns the member's URL. */
+  private String relay(OutputStream to, Path scratch) throws IOException {
+    RunningSource source = running();
+    String url = source.snapshot().endpoint().toString();
+    String name = "the snapshot of " + url;
+    try (ProgressLine progress = ProgressLine.on(err());
+        InputStream in = new BufferedInputStream(source.snapshot().open(progress))) {
+      progress.print(WAITING);
+      if (SnapshotFile.formatOf(name, in) != format) {
+        // An etcd server has sent its own format.
+        try (SnapshotFile sent = SnapshotFile.read(name, in, true, scratch)) {
+          source.requireData(sent);
+          SnapshotFile.write(sent.contents(), format, scratch, to);
+        }
+      } else if (format == SnapshotFormat.ETCD && source.doubt().isEmpty()) {
+        // The download checks the hash. A look at the contents would need a temporary file.
+        long unused = in.transferTo(to);
+      } else {
+        try (SnapshotFile sent =
+            SnapshotFile.read(name, new CopyingStream(in, to), true, scratch)) {
+          source.requireData(sent);
+          long unused = sent.verify();
         }
       }
-      spec.commandLine()
-          .getErr()
-          .println("metastore: " + doubt.get() + ": the snapshot may lack the newest writes");
     }
+    source.warn(err());
+    return url;
   }
 
-  private void fetch(RemoteSnapshot snapshot, NewFile to) throws IOException {
-    try (ProgressLine progress = ProgressLine.on(spec.commandLine().getErr());
-        OutputStream stream = new BufferedOutputStream(to.write())) {
-      progress.print("the member copies its store ...");
-      snapshot.copyTo(stream, progress);
-    }
-  }
-
-  private void copyStopped(NewFile to) throws ConfigException, StartException, IOException {
+  /** Writes the store of a stopped member. Returns its data directory. */
+  private String copyStopped(OutputStream to, Path scratch)
+      throws ConfigException, StartException, IOException {
     ServerConfig config = ServerConfig.of(Map.of("data-dir", dataDirectory), streams.environment());
     Path directory = config.member().dataDirectory();
     EngineOptions engine =
@@ -181,11 +251,17 @@ final class SnapshotSaveCommand implements Callable<Integer> {
                 .named(StoppedMember.engineName(directory), directory.toString()),
             Map.of());
     if (salvage) {
-      salvage(directory, engine, to);
-      return;
+      salvage(directory, engine, to, scratch);
+    } else {
+      copyIntact(directory, engine, to, scratch);
     }
+    return directory.toAbsolutePath().toString();
+  }
+
+  private void copyIntact(Path directory, EngineOptions engine, OutputStream to, Path scratch)
+      throws StartException, IOException {
     try (StoppedMember stopped = StoppedMember.open(directory, engine)) {
-      write(stopped.contents(), to);
+      SnapshotFile.write(stopped.contents(), format, scratch, to);
     } catch (StartException | StorageException e) {
       if (Failures.isDamage(e)
           || FileErrors.isReadError(e)
@@ -198,16 +274,18 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     }
   }
 
-  private void salvage(Path directory, EngineOptions engine, NewFile to)
+  private void salvage(Path directory, EngineOptions engine, OutputStream to, Path scratch)
       throws StartException, IOException {
     List<String> missing = new ArrayList<>();
-    Path scratch = Files.createTempDirectory(to.folder(), "metastore-salvage");
-    try (StoppedMember readable =
-        StoppedMember.salvage(
-            directory, engine, scratch, key -> SafeText.key(Bytes.copyOf(key)), missing::add)) {
-      write(readable.contents(), to);
-    } finally {
-      FileTrees.delete(scratch);
+    try (ScratchFolder copy = ScratchFolder.in(scratch, "metastore-salvage");
+        StoppedMember readable =
+            StoppedMember.salvage(
+                directory,
+                engine,
+                copy.path(),
+                key -> SafeText.key(Bytes.copyOf(key)),
+                missing::add)) {
+      SnapshotFile.write(readable.contents(), format, scratch, to);
     }
     missing.add(missing.isEmpty() ? "only the history" : "the history");
     missing.forEach(what -> spec.commandLine().getErr().println("metastore: missing: " + what));

@@ -6,9 +6,12 @@ import io.metastore.backup.snapshot.SnapshotStatus;
 import io.metastore.raft.backup.LoadedStore;
 import io.metastore.raft.options.StartException;
 import io.metastore.tools.SnapshotFigures;
+import io.metastore.tools.operation.PipePath;
+import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -28,8 +31,11 @@ import picocli.CommandLine.Spec;
     })
 final class SnapshotStatusCommand implements Callable<Integer> {
   private final PrintStream out;
+  private final StandardStreams streams;
 
-  @Parameters(paramLabel = "<file>", description = "Snapshot of MetaStore or of etcd.")
+  @Parameters(
+      paramLabel = "<file>",
+      description = "Snapshot of MetaStore or of etcd, or - for standard input.")
   private String file = "";
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -38,7 +44,8 @@ final class SnapshotStatusCommand implements Callable<Integer> {
   private boolean json;
 
   /** Creates the command, which prints to a stream. */
-  SnapshotStatusCommand(PrintStream out) {
+  SnapshotStatusCommand(PrintStream out, StandardStreams streams) {
+    this.streams = streams;
     this.out = out;
   }
 
@@ -49,7 +56,12 @@ final class SnapshotStatusCommand implements Callable<Integer> {
           spec.commandLine(),
           "status reads a local file; check a URL with `metastore snapshot verify`");
     }
-    try (SnapshotFile snapshot = SnapshotFile.open(Path.of(file), false)) {
+    Optional<PipePath> pipe = PipePath.input(Path.of(file), streams);
+    // A file without a hash may be etcd's database, but a stream without one counts as cut.
+    try (SnapshotFile snapshot =
+        pipe.isPresent()
+            ? pipe.get().read(true, pipe.get().scratch())
+            : SnapshotFile.open(Path.of(file), false)) {
       SnapshotStatus status = LoadedStore.status(snapshot, StorageEngines::ofDistribution);
       if (json) {
         SnapshotFigures.printJson(SnapshotFigures.of(status), out);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.app.differential.OurNode;
+import io.metastore.testkit.network.FreePorts;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.StandardStreams;
 import java.io.ByteArrayInputStream;
@@ -20,8 +21,13 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests of the commands that use a context only if a flag names it. */
+/**
+ * Tests of the cluster that {@code snapshot save}, {@code upgrade}, {@code bench} and {@code
+ * migrate} take.
+ */
 final class NamedContextTest {
   private final Map<String, String> environment = new HashMap<>();
   @TempDir private Path folder;
@@ -58,6 +64,38 @@ final class NamedContextTest {
     }
   }
 
+  @ParameterizedTest
+  @Tag("long")
+  @ValueSource(strings = {"context use", "METASTORE_CONTEXT", "ETCDCTL_ENDPOINTS"})
+  void theChosenClusterIsTakenAndNamedOrTheCommandRefuses(String choice) throws Exception {
+    try (OurNode node = OurNode.startReady(folder.resolve("node"), "memory", Map.of())) {
+      String url = "http://" + node.endpoint();
+      String endpoints = "127.0.0.1:" + FreePorts.next() + "," + url;
+      environment.put("ETCDCTL_COMMAND_TIMEOUT", "200s");
+      run(0, "context set prod --command-timeout 200s --endpoints " + endpoints);
+      switch (choice) {
+        case "context use" -> run(0, "context use prod");
+        case "METASTORE_CONTEXT" -> environment.put(choice, "prod");
+        default -> environment.put(choice, endpoints);
+      }
+      String saved = run(0, "snapshot save FOLDER/saved --overwrite");
+      assertTrue(saved.endsWith("source             " + url + "\n"), saved);
+      saved = run(0, "snapshot save FOLDER/saved --overwrite --json");
+      assertTrue(saved.contains("\"source\":\"" + url + "\""), saved);
+      for (String command : List.of("upgrade status", "upgrade finalize")) {
+        assertTrue(run(0, command).contains("Cluster at " + url));
+      }
+      assertTrue(run(ExitCodes.USAGE, "bench put --total 1").contains("chooses " + endpoints));
+    }
+  }
+
+  @Test
+  void ofSeveralMembersNoneIsSavedWithoutAQuorum() {
+    String endpoints = "127.0.0.1:" + FreePorts.next() + ",127.0.0.1:" + FreePorts.next();
+    String refusal = run(ExitCodes.FAILED, "snapshot save FOLDER/saved --endpoints " + endpoints);
+    assertTrue(refusal.contains("name only that member"), refusal);
+  }
+
   @Test
   @Tag("long")
   void aNamedContextGivesItsEndpointsAndItsUser() throws Exception {
@@ -74,10 +112,16 @@ final class NamedContextTest {
       assertTrue(run(0, puts + " --context live").contains("put: 3 requests"));
       assertTrue(run(0, "upgrade status --context live").contains("version"));
       run(0, "snapshot save FOLDER/saved --context live");
-      // Only a flag chooses a context. Without its user, the member refuses these commands.
+      // For bench, only a flag chooses a context. Without its user, the member refuses the puts.
       run(0, "context use live");
       environment.putAll(Map.of("METASTORE_CONTEXT", "live", "ETCDCTL_USER", "root:secret"));
       assertTrue(run(1, puts + endpoint).contains("user name is empty"));
+      // These take ETCDCTL_USER, as the client does.
+      run(0, "upgrade status" + endpoint);
+      run(0, "snapshot save FOLDER/variable" + endpoint);
+      environment.remove("ETCDCTL_USER");
+      run(0, "snapshot save FOLDER/context");
+      // The user of a context goes only to the endpoints of that context.
       assertTrue(run(1, "upgrade status" + endpoint).contains("needs a user"));
       run(1, "snapshot save FOLDER/refused" + endpoint);
       assertTrue(run(ExitCodes.USAGE, "migrate --fence").contains("--from is missing"));

@@ -16,6 +16,7 @@ import io.metastore.core.backup.store.StoreAdoption;
 import io.metastore.core.backup.store.StoreSource;
 import io.metastore.core.backup.store.StoreWriter;
 import io.metastore.core.message.BackupHeader;
+import io.metastore.core.message.CheckpointEntry;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.StoreState;
@@ -60,7 +61,7 @@ public final class LoadedStore implements Closeable {
 
   /**
    * Reads all records of a snapshot file, and returns its figures. A checkpoint is unpacked for
-   * that, in the system's temporary directory if that has the room, and otherwise beside the file.
+   * that, in {@link SnapshotFile#scratch}.
    */
   public static SnapshotStatus status(
       SnapshotFile file, Function<String, Optional<StorageEngineProvider>> installed)
@@ -68,15 +69,14 @@ public final class LoadedStore implements Closeable {
     if (!(file.contents() instanceof BackupFile backup && backup.isCheckpoint())) {
       return SnapshotStatus.of(file);
     }
-    Path system = Path.of(System.getProperty("java.io.tmpdir"));
-    boolean fits = Files.isWritable(system) && system.toFile().getUsableSpace() > 2 * file.bytes();
-    Path place = fits ? system : file.path().toAbsolutePath().resolveSibling("");
-    new DiskRoom(place).take(file.bytes());
-    try (var loaded =
-            new LoadedStore(Files.createTempDirectory(place, "metastore-status"), installed, null);
+    long bytes = backup.header().getFilesList().stream().mapToLong(CheckpointEntry::getBytes).sum();
+    Path place = file.scratch(2 * bytes);
+    new DiskRoom(place).take(bytes);
+    try (ScratchFolder scratch = ScratchFolder.in(place, "metastore-status");
+        var loaded = new LoadedStore(scratch.path().resolve("loaded"), installed, null);
         PublishedView view = StoreMeta.publish(loaded.load(backup))) {
       BackupSource records = new StoreSource(view, backup.header().getClusterId());
-      return SnapshotStatus.of(new SnapshotFile(file.path(), file.format(), file.bytes(), records));
+      return SnapshotStatus.of(file, records);
     }
   }
 

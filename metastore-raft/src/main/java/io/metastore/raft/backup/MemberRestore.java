@@ -53,6 +53,7 @@ import java.util.function.Function;
  * @param cluster the new cluster; the options must have been checked
  * @param logDirectory directory for the Raft log; empty for a folder of the data directory
  * @param installed finds the engine that reads the checkpoint of another engine
+ * @param disablesAuth true to turn authentication off, as {@code auth disable} does
  */
 public record MemberRestore(
     String name,
@@ -60,7 +61,19 @@ public record MemberRestore(
     EngineOptions engine,
     ClusterOptions cluster,
     Optional<Path> logDirectory,
-    Function<String, Optional<StorageEngineProvider>> installed) {
+    Function<String, Optional<StorageEngineProvider>> installed,
+    boolean disablesAuth) {
+  /** Creates a restore that leaves authentication as it is in the backup. */
+  public MemberRestore(
+      String name,
+      Path dataDirectory,
+      EngineOptions engine,
+      ClusterOptions cluster,
+      Optional<Path> logDirectory,
+      Function<String, Optional<StorageEngineProvider>> installed) {
+    this(name, dataDirectory, engine, cluster, logDirectory, installed, false);
+  }
+
   /** Creates the restore of a starting member. */
   public static MemberRestore of(NodeOptions options, ClusterOptions cluster) {
     MemberOptions member = options.member();
@@ -278,7 +291,12 @@ public record MemberRestore(
   /** Returns the state of the new store: that of the backup, in a cluster of the founders. */
   private BackupHeader header(BackupHeader backup, long bump, VersionRecord version) {
     long revision = backup.getRevision() + bump;
-    return backup.toBuilder()
+    BackupHeader.Builder fields = backup.toBuilder();
+    if (disablesAuth && backup.getAuth().getEnabled()) {
+      // The header is in the cluster id, so members with and without this reject each other.
+      fields.getAuthBuilder().setEnabled(false).setRevision(backup.getAuth().getRevision() + 1);
+    }
+    return fields
         .setRevision(revision)
         .setCompactedRevision(bump == 0 ? backup.getCompactedRevision() : revision)
         // The position of a store that was never in a log is that of the log's first entry.

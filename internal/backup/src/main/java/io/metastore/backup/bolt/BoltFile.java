@@ -63,9 +63,12 @@ public final class BoltFile implements Closeable {
    * @param bytes size of the part that belongs to bbolt: a hash may follow
    */
   public static BoltFile open(Path path, long bytes) throws IOException {
-    FileChannel channel = FileChannel.open(path, StandardOpenOption.READ);
+    return open(FileChannel.open(path, StandardOpenOption.READ), path.toString(), bytes);
+  }
+
+  /** Takes over an open file, and closes it also on a failure. Messages have its name. */
+  public static BoltFile open(FileChannel channel, String name, long bytes) throws IOException {
     try {
-      String name = path.toString();
       BoltFile file = new BoltFile(channel, name, BoltMeta.read(channel, name, bytes));
       file.readBuckets(file.meta.root(), 0);
       return file;
@@ -73,6 +76,15 @@ public final class BoltFile implements Closeable {
       channel.close();
       throw e;
     }
+  }
+
+  /** Returns true if the first bytes of a file are those of bbolt. */
+  public static boolean isOne(byte[] start) {
+    return start.length >= BoltFormat.PAGE_HEADER_BYTES + Integer.BYTES
+        && ByteBuffer.wrap(start)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .getInt(BoltFormat.PAGE_HEADER_BYTES)
+            == BoltFormat.MAGIC;
   }
 
   private void readBuckets(long root, int level) throws IOException {

@@ -18,6 +18,7 @@ import io.metastore.core.message.User;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -36,10 +37,10 @@ import java.util.zip.CRC32C;
  */
 public final class EtcdFile implements BackupSource, Closeable {
   private final BoltFile file;
-  private final Path path;
+  private final String path;
   private final BackupHeader header;
 
-  private EtcdFile(BoltFile file, Path path) throws IOException {
+  private EtcdFile(BoltFile file, String path) throws IOException {
     this.file = file;
     this.path = path;
     this.header = readHeader();
@@ -53,7 +54,23 @@ public final class EtcdFile implements BackupSource, Closeable {
    * @throws BackupException if the file is damaged, cut, or no snapshot of etcd
    */
   public static EtcdFile open(Path path, boolean hashRequired) throws IOException {
-    FileHash hash = FileHash.read(path);
+    return open(FileChannel.open(path), path.toString(), hashRequired);
+  }
+
+  /** Takes over an open file, and closes it also on a failure. Messages have its name. */
+  public static EtcdFile open(FileChannel channel, String name, boolean hashRequired)
+      throws IOException {
+    try {
+      return check(channel, name, hashRequired);
+    } catch (IOException | RuntimeException e) {
+      channel.close();
+      throw e;
+    }
+  }
+
+  private static EtcdFile check(FileChannel channel, String path, boolean hashRequired)
+      throws IOException {
+    FileHash hash = FileHash.read(channel);
     if (!hash.isPresent() && !hash.isWholeSectors()) {
       throw new BackupException(
           path
@@ -69,20 +86,14 @@ public final class EtcdFile implements BackupSource, Closeable {
               + ". Restore such a copy with --skip-hash-check. It is safer to restore etcd's"
               + " whole data directory");
     }
-    BoltFile bolt = BoltFile.open(path, hash.fileBytes());
-    try {
-      EtcdFile file = new EtcdFile(bolt, path);
-      if (!hash.isRight()) {
-        // The hash says only that something is wrong. A look at everything may find the place.
-        file.copyTo(BackupSink.NOWHERE);
-        throw new BackupException(
-            path + " is damaged: its contents do not match the hash at byte " + hash.fileBytes());
-      }
-      return file;
-    } catch (IOException | RuntimeException e) {
-      bolt.close();
-      throw e;
+    EtcdFile file = new EtcdFile(BoltFile.open(channel, path, hash.fileBytes()), path);
+    if (!hash.isRight()) {
+      // The hash says only that something is wrong. A look at everything may find the place.
+      file.copyTo(BackupSink.NOWHERE);
+      throw new BackupException(
+          path + " is damaged: its contents do not match the hash at byte " + hash.fileBytes());
     }
+    return file;
   }
 
   @Override

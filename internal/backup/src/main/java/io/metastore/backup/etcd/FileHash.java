@@ -3,8 +3,8 @@ package io.metastore.backup.etcd;
 import io.metastore.backup.ContentHash;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.security.MessageDigest;
 
 /**
@@ -26,28 +26,28 @@ record FileHash(long fileBytes, boolean isPresent, boolean isRight) {
   }
 
   /** Reads a file, if it has a hash. */
-  static FileHash read(Path path) throws IOException {
-    long size = Files.size(path);
+  static FileHash read(FileChannel file) throws IOException {
+    long size = file.size();
     if (size % SECTOR_BYTES != EtcdFileStream.HASH_BYTES) {
       return new FileHash(size, false, true);
     }
     long fileBytes = size - EtcdFileStream.HASH_BYTES;
     MessageDigest digest = ContentHash.sha256();
-    try (InputStream in = Files.newInputStream(path)) {
-      byte[] buffer = new byte[BUFFER_BYTES];
-      long left = fileBytes;
-      while (left > 0) {
-        int read = in.read(buffer, 0, (int) Math.min(buffer.length, left));
-        if (read < 0) {
-          return new FileHash(fileBytes, true, false);
-        }
-        digest.update(buffer, 0, read);
-        left -= read;
+    // Closing this stream would close the file.
+    InputStream in = Channels.newInputStream(file.position(0));
+    byte[] buffer = new byte[BUFFER_BYTES];
+    long left = fileBytes;
+    while (left > 0) {
+      int read = in.read(buffer, 0, (int) Math.min(buffer.length, left));
+      if (read < 0) {
+        return new FileHash(fileBytes, true, false);
       }
-      return new FileHash(
-          fileBytes,
-          true,
-          MessageDigest.isEqual(digest.digest(), in.readNBytes(EtcdFileStream.HASH_BYTES)));
+      digest.update(buffer, 0, read);
+      left -= read;
     }
+    return new FileHash(
+        fileBytes,
+        true,
+        MessageDigest.isEqual(digest.digest(), in.readNBytes(EtcdFileStream.HASH_BYTES)));
   }
 }

@@ -2,26 +2,40 @@ package io.metastore.backup.snapshot;
 
 import io.metastore.backup.BackupException;
 import io.metastore.backup.BackupSource;
+import io.metastore.backup.TemporaryFile;
+import io.metastore.backup.bolt.BoltFile;
 import io.metastore.backup.etcd.DatabasePlaceholder;
 import io.metastore.backup.etcd.EtcdFile;
 import io.metastore.backup.etcd.EtcdFileBuilder;
 import io.metastore.backup.file.BackupFile;
+import io.metastore.backup.location.Location;
+import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
-/**
- * Snapshot file that is open for reading.
- *
- * @param format found by the first bytes of the file
- * @param bytes size of the file
- */
-public record SnapshotFile(Path path, SnapshotFormat format, long bytes, BackupSource contents)
-    implements Closeable {
+/** Snapshot that is open for reading, from a file or from a stream. Belongs to one thread. */
+public final class SnapshotFile implements Closeable {
+  private final SnapshotFormat format;
+  private final BackupSource contents;
+  private final LongSupplier bytes;
+  private final List<Path> scratch;
+  private final Closeable source;
+
+  private SnapshotFile(
+      BackupSource contents, LongSupplier bytes, List<Path> scratch, Closeable source) {
+    this.format = contents instanceof EtcdFile ? SnapshotFormat.ETCD : SnapshotFormat.METASTORE;
+    this.contents = contents;
+    this.bytes = bytes;
+    this.scratch = scratch;
+    this.source = source;
+  }
 
   /**
    * Opens a file.
@@ -36,33 +50,120 @@ public record SnapshotFile(Path path, SnapshotFormat format, long bytes, BackupS
     try (InputStream in = Files.newInputStream(path)) {
       start = in.readNBytes(Packers.START_BYTES);
     }
-    if (start.length == 0) {
-      throw new BackupException(path + " is empty; use another backup");
+    long size = Files.size(path);
+    List<Path> scratch =
+        List.of(
+            Path.of(System.getProperty("java.io.tmpdir")),
+            path.toAbsolutePath().resolveSibling(""));
+    if (formatOf(path.toString(), start) == SnapshotFormat.METASTORE) {
+      return new SnapshotFile(BackupFile.open(path), () -> size, scratch, () -> {});
     }
-    Optional<String> packer = BackupFile.isOne(start) ? Optional.empty() : Packers.of(start);
-    if (packer.isPresent()) {
-      throw new BackupException(path + " is packed with " + packer.get() + ": unpack it first");
-    }
-    return BackupFile.isOne(start)
-        ? new SnapshotFile(path, SnapshotFormat.METASTORE, Files.size(path), BackupFile.open(path))
-        : new SnapshotFile(
-            path, SnapshotFormat.ETCD, Files.size(path), EtcdFile.open(path, hashRequired));
+    EtcdFile etcd = EtcdFile.open(path, hashRequired);
+    return new SnapshotFile(etcd, () -> size, scratch, etcd);
   }
 
   /**
-   * Reads a file to its end, and returns its revision.
+   * Takes over a stream, and closes it also on a failure. Contents in MetaStore's format come
+   * straight from the stream, and can be read only once. etcd's format is read in another order
+   * than it is written, so it is copied to a {@link TemporaryFile} first.
    *
-   * @throws BackupException if a restore would refuse the file
+   * @param name name of the stream in messages
+   * @param scratch folder for temporary files
+   * @throws BackupException if the stream is damaged or has an unknown format
    */
-  public static long verify(Path path) throws IOException {
-    try (SnapshotFile file = open(path, true)) {
-      if (file.contents() instanceof BackupFile own) {
-        own.verify();
-      } else {
-        var unused = SnapshotStatus.of(file);
+  public static SnapshotFile read(String name, InputStream in, boolean hashRequired, Path scratch)
+      throws IOException {
+    try {
+      CopyingStream counted = CopyingStream.counting(in);
+      InputStream whole = new BufferedInputStream(counted);
+      if (formatOf(name, whole) == SnapshotFormat.METASTORE) {
+        BackupFile own = BackupFile.open(new Location(new StreamTarget(name, whole), ""));
+        return new SnapshotFile(own, counted::bytes, List.of(scratch), in);
       }
-      return file.contents().header().getRevision();
+      TemporaryFile copy = TemporaryFile.in(scratch);
+      try (in) {
+        long size = whole.transferTo(copy);
+        EtcdFile etcd = EtcdFile.open(copy.channel(), name, hashRequired);
+        return new SnapshotFile(etcd, () -> size, List.of(scratch), copy);
+      } catch (IOException | RuntimeException e) {
+        copy.close();
+        throw e;
+      }
+    } catch (IOException | RuntimeException e) {
+      in.close();
+      throw e;
     }
+  }
+
+  /**
+   * Returns the format of a stream that supports marks, and leaves its position.
+   *
+   * @throws BackupException if it does not begin like a snapshot
+   */
+  public static SnapshotFormat formatOf(String name, InputStream in) throws IOException {
+    in.mark(Packers.START_BYTES);
+    byte[] start = in.readNBytes(Packers.START_BYTES);
+    in.reset();
+    SnapshotFormat format = formatOf(name, start);
+    if (format == SnapshotFormat.ETCD && !BoltFile.isOne(start)) {
+      throw new BackupException(
+          name + " is truncated, or is not a snapshot; if it is encrypted, decrypt it first");
+    }
+    return format;
+  }
+
+  private static SnapshotFormat formatOf(String name, byte[] start) throws BackupException {
+    if (start.length == 0) {
+      throw new BackupException(name + " is empty; use another backup");
+    }
+    if (BackupFile.isOne(start)) {
+      return SnapshotFormat.METASTORE;
+    }
+    Optional<String> packer = Packers.of(start);
+    if (packer.isPresent()) {
+      throw new BackupException(name + " is packed with " + packer.get() + ": unpack it first");
+    }
+    return SnapshotFormat.ETCD;
+  }
+
+  /** Returns the format, which the first bytes have shown. */
+  public SnapshotFormat format() {
+    return format;
+  }
+
+  /** Returns the contents. */
+  public BackupSource contents() {
+    return contents;
+  }
+
+  /** Returns the size. That of a stream is known when its contents were read. */
+  public long bytes() {
+    return bytes.getAsLong();
+  }
+
+  /**
+   * Returns a folder for temporary files. For a file it is the system's temporary directory if that
+   * has the room, and otherwise the file's folder.
+   */
+  public Path scratch(long neededBytes) {
+    return scratch.stream()
+        .filter(one -> Files.isWritable(one) && one.toFile().getUsableSpace() > neededBytes)
+        .findFirst()
+        .orElse(scratch.getLast());
+  }
+
+  /**
+   * Reads the snapshot to its end, and returns its revision.
+   *
+   * @throws BackupException if a restore would refuse it
+   */
+  public long verify() throws IOException {
+    if (contents instanceof BackupFile own) {
+      own.verify();
+    } else {
+      var unused = SnapshotStatus.of(this);
+    }
+    return contents.header().getRevision();
   }
 
   /**
@@ -86,8 +187,6 @@ public record SnapshotFile(Path path, SnapshotFormat format, long bytes, BackupS
 
   @Override
   public void close() throws IOException {
-    if (contents instanceof Closeable open) {
-      open.close();
-    }
+    source.close();
   }
 }

@@ -1,6 +1,7 @@
 package io.metastore.backup.snapshot;
 
 import io.metastore.backup.BackupSink;
+import io.metastore.backup.BackupSource;
 import io.metastore.backup.ContentHash;
 import io.metastore.backup.etcd.EtcdFile;
 import io.metastore.core.message.BackupHeader;
@@ -66,13 +67,18 @@ public record SnapshotStatus(
    * @throws io.metastore.backup.BackupException if it is damaged
    */
   public static SnapshotStatus of(SnapshotFile file) throws IOException {
-    BackupHeader header = file.contents().header();
+    return of(file, file.contents());
+  }
+
+  /** Reads the records of a file from another source, such as the engine of its checkpoint. */
+  public static SnapshotStatus of(SnapshotFile file, BackupSource records) throws IOException {
+    BackupHeader header = records.header();
     Counter counter = new Counter(!header.hasKeys());
     ContentHash hash = new ContentHash(header, counter);
-    file.contents().copyTo(hash);
+    records.copyTo(hash);
     return new SnapshotStatus(
         file.format(),
-        file.contents() instanceof EtcdFile etcd
+        records instanceof EtcdFile etcd
             ? Integer.toHexString(etcd.hash())
             : Long.toHexString(hash.value()),
         new Revisions(header.getRevision(), header.getCompactedRevision()),

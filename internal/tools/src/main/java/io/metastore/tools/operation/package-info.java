@@ -1,6 +1,7 @@
 /**
- * The commands {@code metastore migrate} and {@code metastore upgrade}, which change a cluster as a
- * whole. They use a context only if a flag names it.
+ * The commands {@code metastore migrate}, {@code metastore upgrade} and {@code metastore snapshot
+ * verify}, which concern a cluster as a whole, and the pipes of all snapshot commands. {@code
+ * migrate} has two clusters, so it uses a context only if a flag names it.
  *
  * <p>A command runs on the main thread, and returns one of the {@link
  * io.metastore.tools.ExitCodes}.

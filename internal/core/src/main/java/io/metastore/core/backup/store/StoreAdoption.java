@@ -7,6 +7,7 @@ import io.metastore.api.storage.ScanDirection;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
+import io.metastore.core.auth.AuthTable;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.mvcc.HistoryLoader;
 import io.metastore.core.mvcc.PublishedView;
@@ -25,7 +26,8 @@ public final class StoreAdoption {
   /**
    * Changes a store, durably, and returns its state.
    *
-   * @param header has the new members, revisions, version and position in the log
+   * @param header has the new members, revisions, version and position in the log. It may turn
+   *     authentication off, with a higher auth revision
    */
   public static StoreState run(StorageEngine engine, BackupHeader header) {
     try (PublishedView old = StoreMeta.publish(engine)) {
@@ -42,6 +44,9 @@ public final class StoreAdoption {
         obsolete.forEach(
             prefix -> clear(old.view(), store, Keyspace.META, KeyRange.prefix(prefix)));
         StoreWriter.writeCluster(store.view(), header);
+        if (header.getAuth().getRevision() > AuthTable.read(old.view()).revision()) {
+          AuthTable.fill(store.view(), header.getAuth(), List.of(), List.of());
+        }
         StoreState state =
             StoreWriter.state(
                 header, old.state().keys(), old.state().alarms() & ~StoreState.MIRROR);

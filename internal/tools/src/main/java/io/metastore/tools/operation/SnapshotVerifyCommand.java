@@ -1,4 +1,4 @@
-package io.metastore.tools;
+package io.metastore.tools.operation;
 
 import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveChoice;
@@ -9,11 +9,15 @@ import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.location.Location;
 import io.metastore.backup.snapshot.SnapshotFile;
+import io.metastore.tools.ArchivePoint;
+import io.metastore.tools.ExitCodes;
+import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -30,25 +34,34 @@ import picocli.CommandLine.Spec;
     })
 public final class SnapshotVerifyCommand implements Callable<Integer> {
   private final PrintStream out;
+  private final StandardStreams streams;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Parameters(
       paramLabel = "<directory>",
       description =
-          "Snapshot file, archive, or one series in it. May be s3://bucket/prefix, or a scheduled snapshot there.")
+          "Snapshot file, archive, or one series in it. May be s3://bucket/prefix, or a scheduled snapshot there."
+              + " - reads a snapshot from standard input.")
   private String address = "";
 
   /** Creates the command, which prints to a stream. */
-  public SnapshotVerifyCommand(PrintStream out) {
+  public SnapshotVerifyCommand(PrintStream out, StandardStreams streams) {
+    this.streams = streams;
     this.out = out;
   }
 
   @Override
   public Integer call() throws IOException {
-    if (!address.contains("://") && Files.isRegularFile(Path.of(address))) {
-      out.println(address + " is intact: revision " + SnapshotFile.verify(Path.of(address)));
-      return 0;
+    if (!address.contains("://")) {
+      Path file = Path.of(address);
+      Optional<PipePath> pipe = PipePath.input(file, streams);
+      if (pipe.isPresent()) {
+        return verify(pipe.get().toString(), pipe.get().read(true, pipe.get().scratch()));
+      }
+      if (Files.isRegularFile(file)) {
+        return verify(address, SnapshotFile.open(file, true));
+      }
     }
     Location archive =
         ArchivePoint.remote(spec, address).orElseGet(() -> Location.of(Path.of(address)));
@@ -83,5 +96,12 @@ public final class SnapshotVerifyCommand implements Callable<Integer> {
                 () -> new BackupException(archive + " has no snapshot, so it cannot be restored"));
     out.println("Series that a restore chooses: " + chosen.text());
     return intact ? 0 : ExitCodes.DATA;
+  }
+
+  private int verify(String name, SnapshotFile snapshot) throws IOException {
+    try (snapshot) {
+      out.println(name + " is intact: revision " + snapshot.verify());
+    }
+    return 0;
   }
 }

@@ -186,7 +186,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
   }
 
   private RunningSource running() throws IOException {
-    ConnectOptions cluster = member.resolve(streams).connection(streams);
+    ConnectOptions cluster = member.resolveUnlessNamed(streams).connection(streams);
     RunningSource source = RunningSource.choose(cluster, format == SnapshotFormat.METASTORE, err());
     if (source.doubt().isPresent() && requireCurrent) {
       throw new IOException(source.doubt().get());

@@ -67,7 +67,7 @@ final class NamedContextTest {
   @ParameterizedTest
   @Tag("long")
   @ValueSource(strings = {"context use", "METASTORE_CONTEXT", "ETCDCTL_ENDPOINTS"})
-  void theChosenClusterIsTakenAndNamedOrTheCommandRefuses(String choice) throws Exception {
+  void theChosenClusterIsTakenAndNamed(String choice) throws Exception {
     try (OurNode node = OurNode.startReady(folder.resolve("node"), "memory", Map.of())) {
       String url = "http://" + node.endpoint();
       String endpoints = "127.0.0.1:" + FreePorts.next() + "," + url;
@@ -85,7 +85,9 @@ final class NamedContextTest {
       for (String command : List.of("upgrade status", "upgrade finalize")) {
         assertTrue(run(0, command).contains("Cluster at " + url));
       }
-      assertTrue(run(ExitCodes.USAGE, "bench put --total 1").contains("chooses " + endpoints));
+      // The wrong argument ends the command before it connects to the default port.
+      String warned = run(ExitCodes.USAGE, "bench put --total 1 --cacert FOLDER/missing");
+      assertTrue(warned.contains("using 127.0.0.1:2379, not the cluster of"), warned);
     }
   }
 
@@ -112,16 +114,11 @@ final class NamedContextTest {
       assertTrue(run(0, puts + " --context live").contains("put: 3 requests"));
       assertTrue(run(0, "upgrade status --context live").contains("version"));
       run(0, "snapshot save FOLDER/saved --context live");
-      // For bench, only a flag chooses a context. Without its user, the member refuses the puts.
+      // Beside --endpoints, only flags give a user. Without one, the member refuses these commands.
       run(0, "context use live");
       environment.putAll(Map.of("METASTORE_CONTEXT", "live", "ETCDCTL_USER", "root:secret"));
       assertTrue(run(1, puts + endpoint).contains("user name is empty"));
-      // These take ETCDCTL_USER, as the client does.
-      run(0, "upgrade status" + endpoint);
-      run(0, "snapshot save FOLDER/variable" + endpoint);
-      environment.remove("ETCDCTL_USER");
       run(0, "snapshot save FOLDER/context");
-      // The user of a context goes only to the endpoints of that context.
       assertTrue(run(1, "upgrade status" + endpoint).contains("needs a user"));
       run(1, "snapshot save FOLDER/refused" + endpoint);
       assertTrue(run(ExitCodes.USAGE, "migrate --fence").contains("--from is missing"));

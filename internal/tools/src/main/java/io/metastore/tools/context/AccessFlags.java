@@ -132,24 +132,37 @@ public final class AccessFlags {
   }
 
   /**
+   * Like {@link #resolve}. But if a flag names the cluster, the flags are completed only from a
+   * context that {@code --context} names.
+   */
+  public ClusterAccess resolveUnlessNamed(StandardStreams streams) throws IOException {
+    return namesCluster() ? inOneCluster(named(streams), streams) : resolve(streams);
+  }
+
+  /**
    * Returns the flags, completed only from a context that {@code --context} names. Keeps all
-   * endpoints; see {@link #requireOneCluster}.
-   *
-   * @throws CommandFailure if no flag names a cluster, and {@link #resolve} would take another one
-   *     than the default
+   * endpoints; see {@link #requireOneCluster}. Warns if {@link #resolve} would take another cluster.
    */
   public ClusterAccess named(StandardStreams streams) throws IOException {
     ClusterAccess named = typed().completeNamed(context, streams);
-    if (!namesCluster()) {
-      ClusterAccess chosen = typed().complete(null, streams);
-      if (!chosen.isLocal()) {
-        throw CommandFailure.usage(
-            ("a context or ETCDCTL_ENDPOINTS chooses %s, but this command needs a flag for that:"
-                    + " name the cluster with --context or --endpoints")
-                .formatted(String.join(",", chosen.endpoints())));
-      }
+    if (!namesCluster() && isAnotherClusterChosen(streams)) {
+      streams
+          .err()
+          .println(
+              "metastore: using "
+                  + named.endpoints().getFirst()
+                  + ", not the cluster of the current context or of ETCDCTL_ENDPOINTS; name that"
+                  + " cluster with --context or --endpoints");
     }
     return named;
+  }
+
+  private boolean isAnotherClusterChosen(StandardStreams streams) {
+    try {
+      return !typed().complete(null, streams).isLocal();
+    } catch (IOException | CommandFailure unusableContext) {
+      return true;
+    }
   }
 
   /** Refuses several {@code --endpoints} flags if they answer for different clusters. */

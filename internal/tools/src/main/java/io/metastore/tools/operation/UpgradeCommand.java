@@ -98,7 +98,7 @@ public final class UpgradeCommand implements Runnable {
 
   private UpgradeClient client(AccessFlags members) throws IOException {
     return new UpgradeClient(
-        members.resolve(streams).connection(streams), spec.commandLine().getErr());
+        members.resolveUnlessNamed(streams).connection(streams), spec.commandLine().getErr());
   }
 
   private static UpgradeStatus unobstructed(UpgradeStatus status) throws IOException {

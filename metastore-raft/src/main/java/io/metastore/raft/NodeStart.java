@@ -8,6 +8,7 @@ import io.metastore.raft.autopilot.WayBack;
 import io.metastore.raft.bootstrap.LocalPeers;
 import io.metastore.raft.bootstrap.StartingDirectory;
 import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.directory.DirectoryAccess;
 import io.metastore.raft.directory.NodeStorage;
 import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.lifecycle.CloseSequence;
@@ -62,6 +63,7 @@ record NodeStart(
     try {
       RaftNode node = new RaftNode(start);
       node.run(new ClusterProbe(start.stranger), start.closing);
+      DirectoryAccess.warnIfOpen(start.directory.path());
       return node;
     } catch (IOException | RuntimeException | StartException | InterruptedException | Error e) {
       start.directory.abandon();
@@ -79,6 +81,7 @@ record NodeStart(
   private static NodeStart prepare(
       NodeOptions given, @Nullable AutoCluster wanted, Backups backups, boolean defaultHistory)
       throws StartException, InterruptedException {
+    DirectoryAccess.require(given.member().dataDirectory());
     Map<String, AutoCloseable> reserved = new HashMap<>();
     NodeOptions chosen =
         wanted == null ? given : InstanceAddress.choose(given, wanted, reserved::put);

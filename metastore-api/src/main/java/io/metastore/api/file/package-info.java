@@ -1,6 +1,6 @@
 /**
  * File operations that differ between Linux, macOS and Windows: syncs, atomic replacement, private
- * files, locks and recursive deletion (ADR 75).
+ * files and folders, owners, locks and recursive deletion (ADR 75).
  *
  * <p>It is not part of the public API: only MetaStore's own modules can read it. Any thread may
  * call it. It uses no other package of MetaStore.

@@ -1,5 +1,6 @@
 package io.metastore.app.cli;
 
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.tools.ExitCodes;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -76,7 +77,7 @@ final class DevCommand implements Callable<Integer> {
     if (nodes < 1 || nodes > NODES_MAX) {
       throw new ParameterException(spec.commandLine(), "--nodes must be 1 to " + NODES_MAX);
     }
-    Path home = folder.toAbsolutePath();
+    Path home = ClosedFolders.createNamed(folder.toAbsolutePath());
     DevSecurity security = tls ? DevSecurity.withTls(home.resolve("tls")) : DevSecurity.NONE;
     List<String> cluster = new ArrayList<>();
     for (int i = 0; i < nodes; i++) {

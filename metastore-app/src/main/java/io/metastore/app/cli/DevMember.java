@@ -1,5 +1,6 @@
 package io.metastore.app.cli;
 
+import io.metastore.api.file.ClosedFolders;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -100,7 +101,7 @@ final class DevMember {
 
   /** Starts the process, unless {@link #terminate} was called. */
   void start() throws IOException {
-    Files.createDirectories(folder);
+    ClosedFolders.create(folder);
     List<String> command = new ArrayList<>(ownCommand());
     command.addAll(arguments);
     lock.lock();

@@ -1,5 +1,6 @@
 package io.metastore.app.cli;
 
+import io.metastore.api.file.ShellWords;
 import io.metastore.app.config.ConfigException;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.backup.etcd.EtcdDirectory;
@@ -46,7 +47,7 @@ final class EtcdDataCheck {
               ("%s holds data of etcd, which is not served: this member has its own in %s. To"
                       + " take it over, run metastore snapshot restore %s --data-dir=<new directory>;"
                       + " if you have done that already, move etcd's directory away")
-                  .formatted(etcd, ours, quoted(etcd.toString())))
+                  .formatted(etcd, ours, ShellWords.quoted(etcd.toString())))
           : List.of(
               "%s holds data of etcd, which is not served: this member has its own in %s"
                   .formatted(etcd.resolve("member"), ours));
@@ -55,7 +56,7 @@ final class EtcdDataCheck {
       throw new ConfigException(
           ("%s holds the data of etcd, and this member would be empty. To begin empty, add"
                   + " --data-dir=%s. To take the data over, stop etcd and run: %s")
-              .formatted(etcd, quoted(ours.toString()), restore(config, etcd, ours)));
+              .formatted(etcd, ShellWords.quoted(ours.toString()), restore(config, etcd, ours)));
     }
     // Inside, because the directory may be the only one that this user can write, or a volume.
     Path inside = etcd.resolve("metastore");
@@ -64,7 +65,7 @@ final class EtcdDataCheck {
                 + " --data-dir=%s after you have converted the data with: %s")
             .formatted(
                 config.spelled("data-dir"),
-                quoted(inside.toString()),
+                ShellWords.quoted(inside.toString()),
                 restore(config, etcd, inside)));
   }
 
@@ -89,11 +90,6 @@ final class EtcdDataCheck {
         .log()
         .directory()
         .ifPresent(wal -> words.addAll(List.of("--etcd-wal-dir=" + wal, "--wal-dir=" + wal)));
-    return words.stream().map(EtcdDataCheck::quoted).collect(Collectors.joining(" "));
-  }
-
-  /** Returns a word as a shell needs it. */
-  private static String quoted(String word) {
-    return word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    return words.stream().map(ShellWords::quoted).collect(Collectors.joining(" "));
   }
 }

@@ -45,6 +45,8 @@ final class EtcdTakeover {
   static boolean run(ServerConfig config, StorageEngineProvider engine)
       throws ConfigException, StartException, IOException {
     Path directory = config.member().dataDirectory();
+    // Data that this user cannot see would count as missing.
+    StoppedMember.requireAccess(directory);
     if (!EtcdDirectory.isOne(directory)) {
       return false;
     }

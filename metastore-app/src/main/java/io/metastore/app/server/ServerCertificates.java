@@ -1,5 +1,6 @@
 package io.metastore.app.server;
 
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.net.Urls;
 import io.metastore.app.config.ClientSecurity;
 import io.metastore.app.config.PeerSecurity;
@@ -86,6 +87,8 @@ final class ServerCertificates {
     List<String> hosts =
         urls.stream().filter(url -> !Urls.isSocketFile(url)).map(Urls::host).distinct().toList();
     try {
+      // The folder is fixtures/<purpose> in the data directory, which may not exist yet.
+      ClosedFolders.createNamed(folder.resolveSibling("").resolveSibling(""));
       AutoCertificate.in(folder, hosts, validity);
     } catch (IOException e) {
       throw new StartException(folder + ": a certificate cannot be written: " + e, e);

@@ -1,5 +1,6 @@
 package io.metastore.raft.autopilot;
 
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.core.message.LastEntry;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.ClusterNote;
@@ -51,7 +52,7 @@ record Copies(NodeOptions options) {
     Path folder = SetAside.folder(directory(), former.memberId());
     if (isOfNewcomer(directory())) {
       // First, because the next start completes an interrupted move without this step.
-      markNewcomer(Files.createDirectories(folder), former);
+      markNewcomer(ClosedFolders.create(folder), former);
     }
     SetAside.move(directory(), former.memberId());
     LogLine.warn(LOG)

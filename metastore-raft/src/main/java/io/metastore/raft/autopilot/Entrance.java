@@ -3,6 +3,7 @@ package io.metastore.raft.autopilot;
 import io.metastore.api.AutoCluster;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.core.message.Enrolment;
 import io.metastore.core.message.InstanceState;
 import io.metastore.core.message.PeerRequest;
@@ -27,7 +28,6 @@ import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerListener;
 import io.metastore.raft.transport.RequestKind;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -120,7 +120,7 @@ public final class Entrance {
         }
       }
       if (self.getNewcomer() && place.founders().isEmpty()) {
-        Copies.markNewcomer(Files.createDirectories(path), place);
+        Copies.markNewcomer(ClosedFolders.createNamed(path), place);
       }
       return place;
     } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.metastore.raft.autopilot;
 
 import io.metastore.api.AutoCluster;
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.file.DurableFiles;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.backup.MemberRestore;
@@ -86,6 +87,7 @@ final class QuorumRecovery {
       if (!code.equals(kept)) {
         SealedFile.writeText(doubtFile, addresses);
         SealedFile.writeText(codeFile, code);
+        ClosedFolders.close(codeFile);
         kept = code;
       }
       if (offer.sawAll()) {

@@ -1,5 +1,6 @@
 package io.metastore.raft.backup;
 
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.file.DurableFiles;
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.StorageEngine;
@@ -84,18 +85,18 @@ public final class LoadedStore implements Closeable {
   StorageEngine load(BackupFile snapshot) throws IOException, StartException {
     StoreWriter.requireSupported(snapshot.header());
     closeEngine();
-    FileTrees.deleteContents(Files.createDirectories(folder));
+    FileTrees.deleteContents(ClosedFolders.create(folder));
     checkpointOf = snapshot.header().getEngine();
     EngineOptions options =
         isCheckpoint() && !hasWantedFiles() ? other() : Objects.requireNonNull(wanted);
     if (!isCheckpoint()) {
-      engine = options.open(Files.createDirectory(store()));
+      engine = options.open(ClosedFolders.create(store()));
       return ArchivedStore.fill(engine, snapshot);
     }
     CheckpointFolder checkpoint = new CheckpointFolder(folder.resolve("checkpoint"));
     snapshot.unpack(checkpoint);
     try {
-      options.provider().restore(checkpoint.path(), store());
+      options.provider().restore(checkpoint.path(), ClosedFolders.create(store()));
     } catch (StorageException e) {
       throw options.unusable(e);
     }

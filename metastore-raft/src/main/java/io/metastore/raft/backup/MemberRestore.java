@@ -1,5 +1,6 @@
 package io.metastore.raft.backup;
 
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.api.storage.StorageException;
@@ -33,12 +34,10 @@ import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.NodeOptions;
-import io.metastore.raft.options.RaftLogOptions;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.offline.FoundingLog;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -208,7 +207,7 @@ public record MemberRestore(
   }
 
   private Restored run(Filling filling) throws StartException, BackupException {
-    try (RestoredDirectory directory = RestoredDirectory.begin(dataDirectory)) {
+    try (RestoredDirectory directory = RestoredDirectory.begin(dataDirectory, logDirectory)) {
       Filled filled = filling.fill(directory);
       directory.complete(
           found(directory, filled),
@@ -227,7 +226,7 @@ public record MemberRestore(
 
   private Filled copy(RestoredDirectory directory, BackupSource backup, BackupHeader header)
       throws IOException, StartException {
-    try (StorageEngine opened = engine.open(Files.createDirectory(directory.store()));
+    try (StorageEngine opened = engine.open(ClosedFolders.create(directory.store()));
         StoreWriter writer = new StoreWriter(opened, header)) {
       ContentHash hash = new ContentHash(header, writer);
       backup.copyTo(hash);
@@ -253,10 +252,7 @@ public record MemberRestore(
             founder.storage(),
             founder.founders(),
             founder.learner());
-    FoundingLog.create(
-        directory.createLog(new RaftLogOptions(logDirectory, true, true), identity.memberId()),
-        identity,
-        state);
+    FoundingLog.create(directory.createLog(identity.memberId()), identity, state);
     // Instances that restore one backup each must agree on a founder. A recovery has only one.
     if (identity.founders().size() == 1 && filled.header().getRemovedMembersCount() == 0) {
       ClusterNote.RESTORED.write(

@@ -9,6 +9,7 @@ import io.metastore.core.backup.store.StoreSource;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.directory.DirectoryAccess;
 import io.metastore.raft.directory.LogMark;
 import io.metastore.raft.directory.NodeStorage;
 import io.metastore.raft.directory.SetAside;
@@ -51,6 +52,15 @@ public final class StoppedMember implements AutoCloseable {
   /** Returns true if a directory belongs to a member, running or not. */
   public static boolean isIn(Path dataDirectory) {
     return DataDirectory.holdsMember(dataDirectory);
+  }
+
+  /**
+   * Checks that this process can use the files of a data directory, which need not exist.
+   *
+   * @throws StartException with the file, its owner, and the command that mends it
+   */
+  public static void requireAccess(Path dataDirectory) throws StartException {
+    DirectoryAccess.require(dataDirectory);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.metastore.raft.bootstrap;
 
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreMeta;
@@ -63,7 +64,7 @@ final class SoleMember {
                 "--force-new-cluster was done at an earlier start and has no effect, leave it out");
       } else {
         found(options, path);
-        Files.createFile(done);
+        ClosedFolders.close(Files.createFile(done));
       }
     } catch (IOException e) {
       throw NodeStorage.refusal(path, e);

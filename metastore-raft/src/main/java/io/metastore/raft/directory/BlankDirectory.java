@@ -27,6 +27,7 @@ public final class BlankDirectory {
       return DataDirectory.owner(path).filter(owner -> owner.founders().size() > 1).isPresent()
           && MemberFiles.OF_MEMBER.stream().map(path::resolve).allMatch(Files::notExists)
           && new StoreFolders(path).isFirstCurrent()
+          && !LogPlace.isOfAnother(path)
           && logFiles(path, "log_").isEmpty()
           && logFiles(path, "raft-meta.conf").isEmpty();
     } catch (IOException | UncheckedIOException | StartException e) {

@@ -1,5 +1,6 @@
 package io.metastore.raft.directory;
 
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.file.DurableFiles;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.SealedFile;
@@ -48,6 +49,7 @@ public enum ClusterNote {
   /** Writes the note durably. */
   public void write(Path directory, long cluster, String text) throws IOException {
     SealedFile.writeText(directory.resolve(file), MemberIds.hex(cluster) + " " + text);
+    ClosedFolders.close(directory.resolve(file));
   }
 
   /** Deletes the note durably, if there is one. */

@@ -1,5 +1,6 @@
 package io.metastore.raft.directory;
 
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.file.LockFile;
 import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.RaftLogOptions;
@@ -7,11 +8,8 @@ import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.LogFiles;
 import io.metastore.raft.ratis.file.NewLog;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,7 +31,9 @@ import java.util.function.UnaryOperator;
  *   store/     files of the storage engine ({@link StoreFolders})
  * </pre>
  *
- * <p>Other entries are left alone ({@link MemberFiles}). Closing twice is harmless. Thread-safe.
+ * <p>Other entries are left alone ({@link MemberFiles}). Every folder is closed to other users
+ * ({@link ClosedFolders}), and the close gives root's files to the owner ({@link DirectoryHeir}).
+ * Closing twice is harmless. Thread-safe.
  */
 public final class DataDirectory implements AutoCloseable {
   private static final String SETTING = "data-dir";
@@ -82,6 +82,8 @@ public final class DataDirectory implements AutoCloseable {
   private final Path path;
   private final Identity identity;
   private final LockFile lock;
+  private final LogPlace place;
+  private final DirectoryHeir heir;
   private final AtomicBoolean closed = new AtomicBoolean();
   // True if this start created the directory.
   private final boolean created;
@@ -94,19 +96,21 @@ public final class DataDirectory implements AutoCloseable {
   private volatile IdentityFile stored;
 
   private DataDirectory(
-      Path path, Identity identity, boolean created, LockFile lock, LogMark logMark) {
-    this.path = path;
+      Identity identity, LogPlace place, DirectoryHeir heir, LockFile lock, LogMark logMark) {
+    this.path = heir.directory();
+    this.place = place;
+    this.heir = heir;
     this.identity = identity;
     this.stored = IdentityFile.of(identity);
     this.fresh = !holdsMember(path);
     this.logMark = logMark;
-    this.created = created;
+    this.created = heir.created().contains(path.toAbsolutePath());
     this.lock = lock;
   }
 
-  /** Opens the directory of a member whose log is in it. */
+  /** Opens a directory without a start: a linked log keeps its link and its owner. */
   public static DataDirectory open(Path path, Identity expected) throws StartException {
-    return open(path, RaftLogOptions.DEFAULT, expected);
+    return open(path, Optional.empty(), expected, /* claims= */ false);
   }
 
   /**
@@ -118,12 +122,19 @@ public final class DataDirectory implements AutoCloseable {
    */
   public static DataDirectory open(Path path, RaftLogOptions log, Identity expected)
       throws StartException {
+    return open(path, log.directory(), expected, /* claims= */ true);
+  }
+
+  private static DataDirectory open(
+      Path path, Optional<Path> logDirectory, Identity expected, boolean claims)
+      throws StartException {
     if (Files.exists(path) && !Files.isDirectory(path)) {
       throw refused(path, "is a file, not a directory: name an empty or new directory");
     }
-    boolean created = !Files.exists(path);
+    DirectoryAccess.require(path);
+    DirectoryHeir heir = DirectoryHeir.of(path, logDirectory);
     try {
-      Files.createDirectories(path);
+      ClosedFolders.createNamed(path);
     } catch (IOException e) {
       throw unusable(path, "cannot be made", e);
     }
@@ -132,11 +143,12 @@ public final class DataDirectory implements AutoCloseable {
     }
     try {
       // Before the lock, so that no lock file is left in a foreign directory.
-      requireOurs(path);
-      DataDirectory directory = lock(path, expected, created);
+      MemberFiles.requireOurs(path);
+      MemberFiles.closeIfPrepared(path, logDirectory);
+      DataDirectory directory = lock(expected, new LogPlace(path, logDirectory), heir);
       try {
-        requireRoom(path);
-        directory.identify(expected, new LogPlace(path.resolve(LOG), log.directory()));
+        MemberFiles.requireRoom(path);
+        directory.identify(expected, claims);
         return directory;
       } catch (IOException | StartException e) {
         directory.abandon();
@@ -166,6 +178,9 @@ public final class DataDirectory implements AutoCloseable {
    */
   public static Optional<Identity> owner(Path path) throws StartException {
     Path file = path.resolve(IDENTITY_FILE);
+    if (!Files.isReadable(file)) {
+      DirectoryAccess.require(path);
+    }
     try {
       return Files.exists(file)
           ? Optional.of(IdentityFile.read(file).identity())
@@ -175,43 +190,24 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  private static DataDirectory lock(Path path, Identity identity, boolean created)
+  private static DataDirectory lock(Identity identity, LogPlace place, DirectoryHeir heir)
       throws IOException, StartException {
+    Path path = heir.directory();
     LockFile lock = MemberFiles.lock(path);
     try {
-      return new DataDirectory(path, identity, created, lock, LogMark.open(path.resolve(LOG_MARK)));
+      return new DataDirectory(identity, place, heir, lock, LogMark.open(path.resolve(LOG_MARK)));
     } catch (IOException e) {
       lock.close();
       throw e;
     }
   }
 
-  /**
-   * Checks that there is room for a file of the log. Each start creates one and preallocates it.
-   *
-   * @throws IOException if there is not enough room
-   */
-  private static void requireRoom(Path path) throws IOException {
-    ByteBuffer zeros = ByteBuffer.allocate(1 << 20);
-    // On Linux this deletes the file when it is opened, so no crash leaves it.
-    try (SeekableByteChannel probe =
-        Files.newByteChannel(
-            path.resolve("room-probe"),
-            StandardOpenOption.CREATE,
-            StandardOpenOption.WRITE,
-            StandardOpenOption.DELETE_ON_CLOSE)) {
-      while (probe.position() < LogFiles.ROOM_BYTES) {
-        int unused = probe.write(zeros.rewind());
-      }
-    }
-  }
-
-  private void identify(Identity expected, LogPlace place) throws IOException, StartException {
+  private void identify(Identity expected, boolean claims) throws IOException, StartException {
     Path file = path.resolve(IDENTITY_FILE);
     if (Files.exists(file)) {
       stored = IdentityFile.read(file);
       check(stored.identity(), expected);
-      place.check();
+      place.open(expected.clusterId(), logMark.index(), claims);
       rewrite(old -> old.named(expected.name()));
       // A crash at the end of a restore leaves this. If the identity were ever lost, it would let a
       // restore delete the member's data.
@@ -221,6 +217,7 @@ public final class DataDirectory implements AutoCloseable {
       place.create(expected.memberId());
       NewLog.create(LogFiles.folder(log(), expected.clusterId()));
       stored.write(file);
+      place.open(expected.clusterId(), logMark.index(), claims);
     }
   }
 
@@ -244,19 +241,6 @@ public final class DataDirectory implements AutoCloseable {
     } catch (IOException e) {
       failure.addSuppressed(e);
     }
-  }
-
-  private static void requireOurs(Path path) throws IOException, StartException {
-    if (Files.exists(path.resolve(IDENTITY_FILE))) {
-      return;
-    }
-    if (RestoredDirectory.isUnfinished(path)) {
-      throw refused(
-          path, "holds a restore that was interrupted: run it again, or name another directory");
-    }
-    MemberFiles.requireVacant(path);
-    MemberFiles.requireNoPlaceholder(path);
-    MemberFiles.requireNoneBelow(path);
   }
 
   private void check(Identity found, Identity expected) throws StartException {
@@ -341,7 +325,7 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Returns the folder of the Raft log, which exists. */
   public Path log() {
-    return path.resolve(LOG);
+    return place.path();
   }
 
   /** Returns the mark of an entry that the log has had. */
@@ -375,10 +359,13 @@ public final class DataDirectory implements AutoCloseable {
   public void close() throws IOException {
     if (closed.compareAndSet(false, true)) {
       try (lock) {
-        logMark.close();
+        try (place) {
+          logMark.close();
+        }
         if (abandoned) {
           MemberFiles.remove(path, created, lock);
         }
+        heir.handOver(log());
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.metastore.raft.directory;
 
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.storage.StorageException;
 import io.metastore.raft.directory.DataDirectory.Identity;
 import io.metastore.raft.options.StartException;
@@ -146,6 +147,7 @@ public record IdentityFile(Identity identity, int format, String release, boolea
       text += "release=%s%n".formatted(escaped(release));
     }
     SealedFile.write(file, text.getBytes(StandardCharsets.UTF_8));
+    ClosedFolders.close(file);
   }
 
   /** Escapes a value for {@link Properties#load}. */

@@ -1,5 +1,6 @@
 package io.metastore.raft.directory;
 
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.task.Signals;
 import io.metastore.core.task.TaskScope;
@@ -110,6 +111,7 @@ public final class LogMark implements AutoCloseable {
       out.write(encoded(index));
       if (force) {
         out.getFD().sync();
+        ClosedFolders.close(file);
       }
       written = index;
     } catch (IOException e) {

@@ -1,6 +1,9 @@
 package io.metastore.raft.directory;
 
+import io.metastore.api.file.ClosedFolders;
+import io.metastore.api.file.DurableFiles;
 import io.metastore.api.file.FileTrees;
+import io.metastore.api.file.LockFile;
 import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.LogFiles;
@@ -8,25 +11,51 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Place of a member's log: a folder of the data directory, or a link from there to a folder in
- * another directory. So the data directory alone says where the log is.
+ * another directory. So the data directory alone says where the log is. The link is absolute. After
+ * a move or a copy, {@link LogSearch} finds the log, and the member's start corrects the link.
  *
- * @param log path of the folder or link in the data directory
- * @param directory directory that the operator named; empty for none
+ * <p>Belongs to the thread that opens the directory, and then to the one that closes it.
  */
-record LogPlace(Path log, Optional<Path> directory) {
-  private static final String SETTING = "wal-dir";
+final class LogPlace implements AutoCloseable {
+  static final String SETTING = "wal-dir";
+
+  private final Path data;
+  private final Path log;
+  private final Optional<Path> directory;
+  // The folder or the link by which the log is reached.
+  private volatile Path path;
+  // Held while a linked log is open.
+  private volatile @Nullable LockFile lock;
 
   /**
-   * Removes what an unfinished first start has left, and creates the link if there is another
-   * directory. The folder has the member's id for its name, so several members can share the
-   * directory.
+   * Creates the place of a data directory's log.
+   *
+   * @param directory directory that the operator named; empty for none
+   */
+  LogPlace(Path data, Optional<Path> directory) {
+    this.data = data;
+    this.log = data.resolve(DataDirectory.LOG);
+    this.directory = directory;
+    this.path = log;
+  }
+
+  /** Returns the path of the log's folder. */
+  Path path() {
+    return path;
+  }
+
+  /**
+   * Removes what an unfinished first start has left, and creates the folder. In another directory
+   * the folder has the member's id for its name, so several members can share the directory.
    */
   void create(long memberId) throws IOException, StartException {
-    delete(log, false);
+    FileTrees.delete(log);
     if (directory.isEmpty()) {
+      ClosedFolders.create(log);
       return;
     }
     Path folder = directory.get().resolve(MemberIds.hex(memberId));
@@ -34,7 +63,7 @@ record LogPlace(Path log, Optional<Path> directory) {
       throw refused(
           "already has a log of this member, which belongs to another data directory: " + folder);
     }
-    link(folder);
+    createLinked(folder);
   }
 
   /**
@@ -43,7 +72,7 @@ record LogPlace(Path log, Optional<Path> directory) {
    */
   void createForRestore(long memberId) throws IOException, StartException {
     if (directory.isEmpty()) {
-      Files.createDirectory(log);
+      ClosedFolders.create(log);
       return;
     }
     String name = MemberIds.hex(memberId);
@@ -51,53 +80,134 @@ record LogPlace(Path log, Optional<Path> directory) {
     for (int number = 2; isTaken(folder); number++) {
       folder = directory.get().resolve(name + "-" + number);
     }
-    link(folder);
+    createLinked(folder);
+    LogOwner.record(folder, data);
   }
 
-  private static boolean isTaken(Path folder) throws IOException {
-    return Files.exists(folder) && !LogFiles.isUnused(folder);
+  private boolean isTaken(Path folder) throws IOException {
+    return Files.exists(folder)
+        && (!Files.isReadable(folder)
+            || !LogFiles.isUnused(folder.toRealPath())
+            || LogOwner.other(folder, data).isPresent());
   }
 
-  private void link(Path folder) throws IOException, StartException {
+  private void createLinked(Path folder) throws IOException, StartException {
     FileTrees.delete(folder);
     try {
-      Files.createDirectories(folder);
+      ClosedFolders.createNamed(directory.orElseThrow());
+      ClosedFolders.create(folder);
     } catch (IOException e) {
       throw refused("cannot be made or written (" + FileErrors.describe(e) + ")");
     }
+    DurableFiles.syncName(folder);
     Files.createSymbolicLink(log, folder.toRealPath());
   }
 
-  /** Removes a log that belongs to no member, also from another directory. */
-  static void delete(Path log) throws IOException {
-    delete(log, true);
-  }
-
-  private static void delete(Path log, boolean linked) throws IOException {
+  /**
+   * Finds the log of a directory that has an identity, and locks it if it is linked.
+   *
+   * @param claims false for a reader, which changes neither the link nor the log's owner
+   * @throws StartException if the log belongs to another data directory, is in use, or is not in
+   *     the directory that the operator named
+   */
+  void open(long clusterId, long markedIndex, boolean claims) throws IOException, StartException {
     if (!Files.isSymbolicLink(log)) {
-      FileTrees.delete(log);
+      if (directory.isPresent() && Files.exists(log)) {
+        throw refused(LogSearch.stays(log.toRealPath()));
+      }
       return;
     }
-    if (linked && Files.exists(log)) {
-      FileTrees.delete(log.toRealPath());
-    }
-    Files.delete(log);
-  }
-
-  /** Checks that the log is in the directory that the operator named. */
-  void check() throws IOException, StartException {
-    if (directory.isEmpty() || !Files.exists(log)) {
+    LogSearch search = new LogSearch(data, target(log), clusterId, markedIndex);
+    Path folder = search.find(directory).orElse(null);
+    if (folder == null) {
       return; // a missing log is reported with the other damage
     }
-    Path actual = log.toRealPath();
-    if (!Files.isSymbolicLink(log)
-        || !Files.exists(directory.get())
-        || !directory.get().toRealPath().equals(actual.getParent())) {
-      throw refused("cannot move the log, which stays in " + actual + ": leave this setting out");
+    DirectoryAccess.require(data, folder);
+    lock =
+        LogOwner.lock(
+            folder,
+            holder ->
+                DataDirectory.refused(
+                    data,
+                    "its log " + folder + " is in use by a member with another data directory"));
+    // Another copy may have claimed the log before the lock.
+    search.requireOurs(folder);
+    if (!claims) {
+      path = folder;
+      return;
+    }
+    if (!Files.exists(log) || !Files.isSameFile(log, folder)) {
+      relink(folder);
+    }
+    LogOwner.record(folder, data);
+  }
+
+  /** The logs of former members have moved along. The own link is last, so a crash repeats all. */
+  private void relink(Path folder) throws IOException {
+    Path old = target(log);
+    for (Path former : SetAside.folders(data)) {
+      Path link = former.resolve(DataDirectory.LOG);
+      if (Files.isSymbolicLink(link)) {
+        Path name = target(link).getFileName();
+        if (target(link).equals(old.resolveSibling(name))) {
+          replaceLink(link, folder.resolveSibling(name));
+        }
+      }
+    }
+    replaceLink(log, folder);
+  }
+
+  private static void replaceLink(Path link, Path folder) throws IOException {
+    Path next = link.resolveSibling("log-link.tmp");
+    Files.deleteIfExists(next);
+    DurableFiles.replace(Files.createSymbolicLink(next, folder), link);
+  }
+
+  /** Returns the absolute path that a link names. It may not exist. */
+  static Path target(Path link) throws IOException {
+    Path folder = link.toAbsolutePath().resolveSibling("").toRealPath();
+    return folder.resolve(Files.readSymbolicLink(link));
+  }
+
+  /** Returns true if the link of a data directory leads to the log of another one. */
+  static boolean isOfAnother(Path data) throws IOException {
+    Path log = data.resolve(DataDirectory.LOG);
+    return Files.isSymbolicLink(log) && Files.exists(log) && LogOwner.other(log, data).isPresent();
+  }
+
+  /** Removes the log of a directory without a member. A log of another data directory stays. */
+  static void delete(Path data) throws IOException {
+    Path log = data.resolve(DataDirectory.LOG);
+    if (Files.isSymbolicLink(log) && Files.exists(log) && !isOfAnother(data)) {
+      FileTrees.delete(log.toRealPath());
+    }
+    FileTrees.delete(log);
+  }
+
+  /** Refuses a link into a directory that is missing as a whole, which is no sign of damage. */
+  static void requireMounted(DataDirectory directory) throws IOException, StartException {
+    Path log = directory.log();
+    if (Files.isSymbolicLink(log) && !Files.exists(target(log).resolveSibling(""))) {
+      throw DataDirectory.refused(
+          directory.path(),
+          "its log is not in "
+              + target(log)
+              + ": mount that disk, or set wal-dir to the directory that has the folder "
+              + target(log).getFileName()
+              + ". Replace this member only if the log is lost");
     }
   }
 
   private StartException refused(String reason) {
     return new StartException(SETTING, directory.map(Path::toString).orElse(""), reason);
+  }
+
+  /** Unlocks the log. */
+  @Override
+  public void close() throws IOException {
+    LockFile held = lock;
+    if (held != null) {
+      held.close();
+    }
   }
 }

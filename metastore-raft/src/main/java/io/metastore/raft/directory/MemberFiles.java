@@ -1,5 +1,6 @@
 package io.metastore.raft.directory;
 
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.file.LockFile;
 import io.metastore.backup.etcd.DatabasePlaceholder;
@@ -9,13 +10,17 @@ import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.LogFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Entries of a data directory that a member writes, told from all others by their names. The
@@ -27,6 +32,20 @@ public final class MemberFiles {
   static final Set<String> OF_MEMBER =
       Set.of(DataDirectory.LOG_MARK, "joined", "forced-new-cluster", RestoredDirectory.TEMPORARY);
 
+  private static final Set<String> BEFORE_START =
+      Set.of("lost+found", "fixtures", "token", "member", "newcomer", DataDirectory.LOCK_FILE);
+
+  /** Entries that a start needs, beside the data and the log. */
+  private static final Pattern NEEDED =
+      Pattern.compile("identity|lock|automatic-member|newcomer|history-limit|restored-from");
+
+  /** Folders with keys and values, beside the stores and the log. */
+  private static final Pattern WITH_VALUES =
+      Pattern.compile("snapshots|set-aside|replaced-store|etcd-before-takeover(-\\d+)?");
+
+  private static final Pattern OTHERS =
+      Pattern.compile("log|fixtures|token|member|(wrong|damaged)-store|recovery-(code|doubt)");
+
   private MemberFiles() {}
 
   /**
@@ -36,8 +55,66 @@ public final class MemberFiles {
    */
   static LockFile lock(Path directory) throws IOException, StartException {
     String inUse = "is in use by a running node or restore: stop it or name another directory";
-    return LockFile.take(
-        directory, DataDirectory.LOCK_FILE, holder -> DataDirectory.refused(directory, inUse));
+    Path file = directory.resolve(DataDirectory.LOCK_FILE);
+    boolean isNew = Files.notExists(file);
+    LockFile lock =
+        LockFile.take(
+            directory, DataDirectory.LOCK_FILE, holder -> DataDirectory.refused(directory, inUse));
+    if (isNew) {
+      ClosedFolders.close(file);
+    }
+    return lock;
+  }
+
+  /**
+   * Checks that there is room for a file of the log. Each start creates one and preallocates it.
+   *
+   * @throws IOException if there is not enough room
+   */
+  static void requireRoom(Path path) throws IOException {
+    ByteBuffer zeros = ByteBuffer.allocate(1 << 20);
+    // On Linux this deletes the file when it is opened, so no crash leaves it.
+    try (SeekableByteChannel probe =
+        Files.newByteChannel(
+            path.resolve("room-probe"),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.WRITE,
+            StandardOpenOption.DELETE_ON_CLOSE)) {
+      while (probe.position() < LogFiles.ROOM_BYTES) {
+        int unused = probe.write(zeros.rewind());
+      }
+    }
+  }
+
+  /** Checks that a directory has a member, or can get a new one. */
+  static void requireOurs(Path path) throws IOException, StartException {
+    if (DataDirectory.holdsMember(path)) {
+      return;
+    }
+    if (RestoredDirectory.isUnfinished(path)) {
+      throw DataDirectory.refused(
+          path, "holds a restore that was interrupted: run it again, or name another directory");
+    }
+    requireVacant(path);
+    requireNoPlaceholder(path);
+    requireNoneBelow(path);
+  }
+
+  /** Returns true if a directory has only what precedes a first start, so it is not shared. */
+  static boolean isPrepared(Path directory, Optional<Path> logDirectory) throws IOException {
+    Path log = logDirectory.orElse(directory).toAbsolutePath().normalize();
+    return StoreFolders.entries(directory).stream()
+        .allMatch(
+            entry ->
+                BEFORE_START.contains(String.valueOf(entry.getFileName()))
+                    || log.startsWith(entry.toAbsolutePath().normalize()));
+  }
+
+  /** Closes a directory that the operator has prepared for a new member. */
+  static void closeIfPrepared(Path directory, Optional<Path> logDirectory) throws IOException {
+    if (isPrepared(directory, logDirectory)) {
+      ClosedFolders.closeNamed(directory);
+    }
   }
 
   /** Returns true if a directory, which must exist, has no data of a member or of etcd. */
@@ -127,6 +204,33 @@ public final class MemberFiles {
     return data;
   }
 
+  /** Returns the entries without which a member cannot start, except a linked log. */
+  static List<Path> needed(Path directory) throws IOException {
+    List<Path> needed = new ArrayList<>(StoreFolders.named(directory, NEEDED));
+    needed.addAll(data(directory));
+    if (!Files.isSymbolicLink(directory.resolve(DataDirectory.LOG))) {
+      needed.add(directory.resolve(DataDirectory.LOG));
+    }
+    return needed;
+  }
+
+  /** Returns the entries that may have keys and values, except the log. */
+  static List<Path> withValues(Path directory) throws IOException {
+    List<Path> entries = new ArrayList<>(StoreFolders.named(directory, WITH_VALUES));
+    data(directory).stream()
+        .filter(entry -> directory.equals(entry.getParent()))
+        .forEach(entries::add);
+    return entries;
+  }
+
+  /** Returns all entries that a member writes. */
+  static List<Path> all(Path directory) throws IOException {
+    List<Path> all = withValues(directory);
+    all.addAll(StoreFolders.named(directory, NEEDED));
+    all.addAll(StoreFolders.named(directory, OTHERS));
+    return all;
+  }
+
   /**
    * Removes the data of a first start or a restore that did not finish. The token of an embedded
    * cluster and the certificates stay, because they are older.
@@ -139,7 +243,7 @@ public final class MemberFiles {
     for (Path entry : data(directory)) {
       FileTrees.delete(entry);
     }
-    LogPlace.delete(directory.resolve(DataDirectory.LOG));
+    LogPlace.delete(directory);
   }
 
   /**

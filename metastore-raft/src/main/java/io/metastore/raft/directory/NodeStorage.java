@@ -1,5 +1,6 @@
 package io.metastore.raft.directory;
 
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageException;
@@ -41,6 +42,7 @@ public final class NodeStorage {
           directory.path(),
           "has format 1: start the member once with this release, which migrates the directory");
     }
+    LogPlace.requireMounted(directory);
     Path logFolder = LogFiles.folder(directory.log(), directory.identity().clusterId());
 
     long marked = directory.logMark().index();
@@ -49,7 +51,7 @@ public final class NodeStorage {
       if (!LogFiles.read(logFolder).isEmpty() || marked != LogMark.NONE) {
         throw StartException.damaged(store + " is missing");
       }
-      Files.createDirectories(store);
+      ClosedFolders.create(store);
     }
     StorageEngine engine = options.open(store, memoryBytes);
     try {
@@ -106,7 +108,9 @@ public final class NodeStorage {
   private static void removeOtherLogs(Path current) throws IOException {
     try (Stream<Path> logs = Files.list(current.getParent())) {
       for (Path log : logs.toList()) {
-        if (!log.equals(current)) {
+        if (!log.equals(current)
+            && !log.endsWith(LogFiles.OWNER)
+            && !log.endsWith(LogFiles.OWNER_LOCK)) {
           FileTrees.delete(log);
         }
       }

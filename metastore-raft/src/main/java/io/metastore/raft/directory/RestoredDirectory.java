@@ -1,15 +1,16 @@
 package io.metastore.raft.directory;
 
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.file.DurableFiles;
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.file.LockFile;
 import io.metastore.core.version.ClusterVersion;
-import io.metastore.raft.options.RaftLogOptions;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.SealedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Data directory that a restore fills. It belongs to a member when {@link #complete} has written
@@ -25,11 +26,16 @@ public final class RestoredDirectory implements AutoCloseable {
   private final Path path;
   private final boolean created;
   private final LockFile lock;
+  private final Optional<Path> logDirectory;
+  private final DirectoryHeir heir;
   private boolean complete;
   private boolean closed;
 
-  private RestoredDirectory(Path path, boolean created, LockFile lock) {
-    this.path = path;
+  private RestoredDirectory(
+      DirectoryHeir heir, Optional<Path> logDirectory, boolean created, LockFile lock) {
+    this.path = heir.directory();
+    this.heir = heir;
+    this.logDirectory = logDirectory;
     this.created = created;
     this.lock = lock;
   }
@@ -39,27 +45,38 @@ public final class RestoredDirectory implements AutoCloseable {
     return Files.exists(path.resolve(MARKER));
   }
 
+  /** Begins to fill a directory that also gets the log. */
+  public static RestoredDirectory begin(Path path) throws StartException {
+    return begin(path, Optional.empty());
+  }
+
   /**
    * Begins to fill a directory. Creates it if it does not exist.
    *
+   * @param logDirectory directory for the Raft log; empty for a folder of the data directory
    * @throws StartException if the directory cannot be used, or has data that no interrupted restore
    *     has left; it is then unchanged
    */
-  public static RestoredDirectory begin(Path path) throws StartException {
+  public static RestoredDirectory begin(Path path, Optional<Path> logDirectory)
+      throws StartException {
+    DirectoryAccess.require(path);
     boolean created = !Files.exists(path);
     try {
       if (!created) {
         requireFree(path);
       }
-      Files.createDirectories(path);
-      return begin(path, created, MemberFiles.lock(path));
+      DirectoryHeir heir = DirectoryHeir.ofRestore(path, logDirectory);
+      MemberFiles.closeIfPrepared(ClosedFolders.createNamed(path), logDirectory);
+      return begin(heir, logDirectory, created, MemberFiles.lock(path));
     } catch (IOException e) {
       throw DataDirectory.unusable(path, "cannot be made or written", e);
     }
   }
 
-  private static RestoredDirectory begin(Path path, boolean created, LockFile lock)
+  private static RestoredDirectory begin(
+      DirectoryHeir heir, Optional<Path> logDirectory, boolean created, LockFile lock)
       throws IOException, StartException {
+    Path path = heir.directory();
     try {
       // Another restore may have ended since the first look.
       requireFree(path);
@@ -67,7 +84,7 @@ public final class RestoredDirectory implements AutoCloseable {
       lock.close();
       throw e;
     }
-    RestoredDirectory directory = new RestoredDirectory(path, created, lock);
+    RestoredDirectory directory = new RestoredDirectory(heir, logDirectory, created, lock);
     try {
       // The marker comes first and goes last, so that nothing unfinished is without it.
       SealedFile.write(path.resolve(MARKER), new byte[0]);
@@ -103,13 +120,11 @@ public final class RestoredDirectory implements AutoCloseable {
   /**
    * Creates the folder for the Raft log.
    *
-   * @param place where the folder shall be
-   * @throws StartException if that directory cannot be used
+   * @throws StartException if the directory for the log cannot be used
    */
-  public Path createLog(RaftLogOptions place, long memberId) throws IOException, StartException {
-    Path log = path.resolve(DataDirectory.LOG);
-    new LogPlace(log, place.directory()).createForRestore(memberId);
-    return log;
+  public Path createLog(long memberId) throws IOException, StartException {
+    new LogPlace(path, logDirectory).createForRestore(memberId);
+    return path.resolve(DataDirectory.LOG);
   }
 
   /** Returns a folder for the time of the restore. It does not exist yet. */
@@ -146,6 +161,7 @@ public final class RestoredDirectory implements AutoCloseable {
       if (!complete) {
         MemberFiles.remove(path, created, lock);
       }
+      heir.handOver(path.resolve(DataDirectory.LOG));
     }
   }
 }

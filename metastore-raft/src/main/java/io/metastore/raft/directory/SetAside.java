@@ -1,5 +1,6 @@
 package io.metastore.raft.directory;
 
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.file.DurableFiles;
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.file.LockFile;
@@ -32,6 +33,13 @@ public final class SetAside {
     return directory.resolve(FOLDER).resolve(MemberIds.hex(member));
   }
 
+  /** Returns the real path of a data directory, or of the one in which it was set aside. */
+  static Path home(Path directory) throws IOException {
+    Path real = directory.toRealPath();
+    Path parent = real.resolveSibling("");
+    return parent.endsWith(FOLDER) ? parent.resolveSibling("") : real;
+  }
+
   /** Moves the data of a directory's owner away. After a crash, {@link #resume} completes that. */
   @SuppressWarnings("try") // The lock is only held.
   public static void move(Path directory, long member) throws IOException, StartException {
@@ -42,7 +50,7 @@ public final class SetAside {
         // Two restores with the same settings give the same id.
         DurableFiles.rename(target, target.resolveSibling(UUID.randomUUID().toString()));
       }
-      Files.createDirectories(target);
+      ClosedFolders.create(target);
       DurableFiles.syncDirectory(directory);
       SealedFile.writeText(mark, MemberIds.hex(member));
       moveData(directory, target);

@@ -1,5 +1,6 @@
 package io.metastore.raft.directory;
 
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.file.DurableFiles;
 import io.metastore.api.file.FileTrees;
 import io.metastore.core.backup.store.StoreCheckpoints;
@@ -105,7 +106,7 @@ public final class StoreFolders {
     return all;
   }
 
-  private static List<Path> named(Path folder, Pattern names) throws IOException {
+  static List<Path> named(Path folder, Pattern names) throws IOException {
     return entries(folder).stream()
         .filter(entry -> names.matcher(entry.getFileName().toString()).matches())
         .toList();
@@ -178,6 +179,7 @@ public final class StoreFolders {
     SealedFile.write(
         directory.resolve(CURRENT_FILE),
         store.getFileName().toString().getBytes(StandardCharsets.UTF_8));
+    ClosedFolders.close(directory.resolve(CURRENT_FILE));
   }
 
   /** Returns the folder of the snapshots for other members. */

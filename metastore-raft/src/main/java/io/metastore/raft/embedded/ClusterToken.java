@@ -1,5 +1,6 @@
 package io.metastore.raft.embedded;
 
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberFiles;
 import java.io.IOException;
@@ -24,19 +25,20 @@ final class ClusterToken {
    *     start will refuse
    */
   static String of(Path directory, String otherwise) throws IOException {
-    if (DataDirectory.holdsMember(directory)) {
+    if (DataDirectory.holdsMember(directory)
+        || (Files.isDirectory(directory) && !Files.isWritable(directory))) {
       return otherwise;
     }
     Path file = directory.resolve(FILE);
     if (Files.exists(file)) {
       return Files.readString(file);
     }
-    Files.createDirectories(directory);
+    ClosedFolders.createNamed(directory);
     if (!MemberFiles.isVacant(directory)) {
       return otherwise;
     }
     String token = UUID.randomUUID().toString();
-    Files.writeString(file, token);
+    ClosedFolders.close(Files.writeString(file, token));
     return token;
   }
 }

@@ -1,5 +1,6 @@
 package io.metastore.raft.format;
 
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.file.DurableFiles;
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.StorageEngine;
@@ -156,7 +157,7 @@ public final class FormatMigration {
     FormerLog log = FormerLog.read(member);
     if (!Files.exists(member)) {
       // The first start ended before it had a log.
-      Files.createDirectories(store);
+      ClosedFolders.create(store);
     }
     FileTrees.delete(converted);
     requireRoom(directory.log(), log.convertedBytes());

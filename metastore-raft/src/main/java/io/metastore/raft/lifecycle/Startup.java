@@ -2,6 +2,7 @@ package io.metastore.raft.lifecycle;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.message.AlarmType;
@@ -208,7 +209,7 @@ public final class Startup implements AutoCloseable {
         Files.deleteIfExists(joined);
       } else if (Files.notExists(joined)) {
         // Not synced: without the file, the next start only waits for a leader.
-        Files.createFile(joined);
+        ClosedFolders.close(Files.createFile(joined));
       }
     } catch (IOException e) {
       LogLine.warn(LOG)

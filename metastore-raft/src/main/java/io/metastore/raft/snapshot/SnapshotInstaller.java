@@ -2,6 +2,7 @@ package io.metastore.raft.snapshot;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
@@ -26,7 +27,6 @@ import io.metastore.raft.options.StartException;
 import io.metastore.raft.peer.PeerClient;
 import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -177,7 +177,7 @@ public final class SnapshotInstaller {
     Path store = folders.next();
     StorageEngine engine;
     try {
-      provider.restore(folders.incoming(), store);
+      provider.restore(folders.incoming(), ClosedFolders.create(store));
       // The store may need the room. After an interrupt, the next fetch needs the files.
       if (!Thread.currentThread().isInterrupted()) {
         abandon(false);
@@ -246,7 +246,7 @@ public final class SnapshotInstaller {
     }
     Download download = new Download(peers, from, begun, new CheckpointFolder(folders.incoming()));
     unfinished.set(download);
-    requireRoom(Files.createDirectories(folders.incoming()), download.bytes());
+    requireRoom(ClosedFolders.create(folders.incoming()), download.bytes());
     download.prepare();
     download.run(Download.PIECE_MAX, progress::advanced);
     return download;

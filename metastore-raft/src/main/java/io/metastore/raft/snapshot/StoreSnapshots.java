@@ -3,6 +3,7 @@ package io.metastore.raft.snapshot;
 import com.google.protobuf.UnsafeByteOperations;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.backup.BackupException;
@@ -21,7 +22,6 @@ import io.metastore.raft.apply.StoreDamage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -141,7 +141,7 @@ public final class StoreSnapshots implements AutoCloseable {
           long started = System.nanoTime();
           // Random, so that no transfer goes on with other files of the same names after a restart.
           long number = new SecureRandom().nextLong() >>> 1;
-          Files.createDirectories(directory);
+          ClosedFolders.create(directory);
           // Counts as in use while the checkpoint is made.
           Snapshot snapshot =
               new Snapshot(

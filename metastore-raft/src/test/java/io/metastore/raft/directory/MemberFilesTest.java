@@ -134,7 +134,7 @@ final class MemberFilesTest {
     try (RestoredDirectory failing = RestoredDirectory.begin(temp)) {
       Files.createDirectory(failing.store());
       Files.createDirectory(failing.temporary());
-      failing.createLog(RaftLogOptions.DEFAULT, OWN.memberId());
+      failing.createLog(OWN.memberId());
     }
     assertEquals(before, tree(temp));
 

@@ -1,5 +1,6 @@
 package io.metastore.backup.etcd;
 
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.file.DurableFiles;
 import io.metastore.backup.BackupException;
 import java.io.IOException;
@@ -63,7 +64,7 @@ public final class DatabasePlaceholder {
       if (occupied) {
         moveAside(directory);
       }
-      Path folder = Files.createDirectories(database.resolveSibling(""));
+      Path folder = ClosedFolders.create(database.resolveSibling(""));
       DurableFiles.replace(prepared, database);
       DurableFiles.syncName(folder);
       DurableFiles.syncDirectory(directory);
@@ -83,11 +84,7 @@ public final class DatabasePlaceholder {
     for (int i = 2; isOther(former.resolve("snap/db"), database); i++) {
       former = directory.resolve(FORMER_FILES + "-" + i);
     }
-    Path kept = Files.createDirectories(former.resolve("snap")).resolve("db");
-    // etcd's folder may be all that hides the files from other users.
-    if (member.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      Files.setPosixFilePermissions(former, Files.getPosixFilePermissions(member));
-    }
+    Path kept = ClosedFolders.create(former.resolve("snap")).resolve("db");
     Path snap = member.resolve("snap");
     try (Stream<Path> outer = Files.list(member);
         Stream<Path> inner = Files.list(snap)) {

@@ -1,8 +1,10 @@
 package io.metastore.backup.location;
 
 import io.metastore.api.backup.BackupTarget;
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.file.DurableFiles;
 import io.metastore.api.file.PrivateFiles;
+import io.metastore.api.file.UnixFile;
 import io.metastore.backup.DiskRoom;
 import io.metastore.protocol.file.SteadyStream;
 import java.io.BufferedOutputStream;
@@ -125,7 +127,7 @@ final class DirectoryTarget implements BackupTarget {
     Path file = resolve(name).toAbsolutePath();
     Path folder = Objects.requireNonNull(file.getParent());
     if (!Files.isDirectory(folder)) {
-      Files.createDirectories(folder);
+      createFolder(folder);
       syncName(folder);
     }
     if (canRename(file)) {
@@ -136,6 +138,21 @@ final class DirectoryTarget implements BackupTarget {
     }
     Files.deleteIfExists(file);
     return new FileUpload(file, file);
+  }
+
+  private static void createFolder(Path folder) throws IOException {
+    if (!Files.isDirectory(folder)) {
+      createFolder(folder.resolveSibling(""));
+      leaveToOwner(ClosedFolders.create(folder));
+    }
+  }
+
+  /** The member that owns the directory must be able to go on after root has written there. */
+  private static void leaveToOwner(Path entry) throws IOException {
+    UnixFile above = UnixFile.above(entry).orElse(null);
+    if (above != null && !above.isSticky()) {
+      boolean unused = above.takeFromRoot(entry);
+    }
   }
 
   private static Path temporary(Path file) {
@@ -205,6 +222,8 @@ final class DirectoryTarget implements BackupTarget {
       out.flush();
       channel.force(true);
       channel.close();
+      ClosedFolders.shareWithGroup(written);
+      leaveToOwner(written);
       if (!written.equals(file)) {
         renamer.rename(written, file);
       }

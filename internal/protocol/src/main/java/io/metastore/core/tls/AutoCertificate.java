@@ -1,8 +1,8 @@
 package io.metastore.core.tls;
 
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.core.tls.CertificateRequest.Usage;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,7 +29,7 @@ public final class AutoCertificate {
   public static KeyFiles in(Path folder, List<String> hosts, Duration validity) throws IOException {
     KeyFiles files = new KeyFiles(folder.resolve("cert.pem"), folder.resolve("key.pem"));
     if (!isUsable(files, hosts)) {
-      Files.createDirectories(folder);
+      ClosedFolders.create(folder);
       CertificateRequest request =
           CertificateRequest.of(
               "metastore", hosts, Set.of(Usage.SERVER, Usage.CLIENT, Usage.AUTHORITY), validity);

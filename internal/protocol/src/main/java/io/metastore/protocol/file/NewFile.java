@@ -1,5 +1,6 @@
 package io.metastore.protocol.file;
 
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.file.DurableFiles;
 import io.metastore.api.file.PrivateFiles;
 import java.io.Closeable;
@@ -73,6 +74,7 @@ public final class NewFile implements Closeable {
 
   /** Gives the file its name, durably. */
   public void complete() throws IOException {
+    ClosedFolders.shareWithGroup(temporary);
     DurableFiles.syncContent(temporary);
     requireFree(target, replaces);
     DurableFiles.replace(temporary, target);

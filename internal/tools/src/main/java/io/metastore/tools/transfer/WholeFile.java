@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.metastore.api.file.DurableFiles;
 import io.metastore.api.file.PrivateFiles;
+import io.metastore.api.file.UnixFile;
 import io.metastore.tools.terminal.CommandFailure;
 import java.io.IOException;
 import java.io.Writer;
@@ -42,6 +43,11 @@ public final class WholeFile {
         content.write(text);
         text.flush();
         channel.force(true);
+      }
+      // A file that root replaces, as with sudo, stays its user's.
+      UnixFile replaced = UnixFile.of(target).orElse(null);
+      if (replaced != null) {
+        boolean unused = replaced.takeFromRoot(part);
       }
       DurableFiles.rename(part, target);
     } finally {

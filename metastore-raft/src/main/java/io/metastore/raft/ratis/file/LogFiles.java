@@ -54,7 +54,18 @@ public final class LogFiles {
   static final String CURRENT = "current";
   static final String META = "raft-meta";
   static final String CONFIGURATION = "raft-meta.conf";
-  private static final Set<String> FILES_OF_UNUSED = Set.of(META, META + ".tmp", "in_use.lock");
+
+  /** File in the folder of a cluster's log that Ratis locks. */
+  public static final String RATIS_LOCK = "in_use.lock";
+
+  /** File beside the folder of a cluster's log that names the data directory. */
+  public static final String OWNER = "owner";
+
+  /** File beside it that a member locks. */
+  public static final String OWNER_LOCK = "owner.lock";
+
+  private static final Set<String> FILES_OF_UNUSED =
+      Set.of(META, META + ".tmp", RATIS_LOCK, OWNER, OWNER + ".tmp", OWNER_LOCK);
 
   /** Last segment and its content. */
   private record Last(LogSegmentFile file, LogSegmentFile.Content content) {}
@@ -114,6 +125,18 @@ public final class LogFiles {
     Path folder = member.resolve(CURRENT);
     requireMetadata(folder);
     return readSegments(folder);
+  }
+
+  /** Returns true if two logs can be read, and have the same last entry, term and vote. */
+  public static boolean haveSameEnd(Path one, Path other) {
+    try {
+      Path meta = Path.of(CURRENT, META);
+      return read(one).lastEntry().equals(read(other).lastEntry())
+          && Files.mismatch(one.resolve(meta), other.resolve(meta)) == -1;
+    } catch (IOException | StartException e) {
+      LOG.debug("the logs cannot be compared", e);
+      return false;
+    }
   }
 
   /** Checks the files beside the segments. */

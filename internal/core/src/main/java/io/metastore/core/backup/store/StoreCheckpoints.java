@@ -1,5 +1,7 @@
 package io.metastore.core.backup.store;
 
+import io.metastore.api.file.ClosedFolders;
+import io.metastore.api.file.DurableFiles;
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageEngineProvider;
@@ -89,7 +91,11 @@ public final class StoreCheckpoints {
     var folder = new CheckpointFolder(directory.resolve(FOLDER + ++folders));
     Path trial = directory.resolve(FOLDER + ++folders);
     try {
-      engine.checkpoint(folder.path());
+      // The engine creates the folder with the umask's mode, so it does that within a closed one.
+      Path hidden = ClosedFolders.create(trial).resolve("checkpoint");
+      engine.checkpoint(hidden);
+      ClosedFolders.close(hidden);
+      DurableFiles.rename(hidden, folder.path());
       long timeMillis = clock.millis();
       BackupHeader.Builder header =
           tryOut(folder, trial).toBuilder().setTimeMillis(timeMillis).setEngine(provider.name());
@@ -99,6 +105,7 @@ public final class StoreCheckpoints {
       return new CheckpointBackup(header.build(), folder);
     } catch (IOException | RuntimeException | Error e) {
       FileTrees.delete(folder.path());
+      FileTrees.delete(trial);
       throw e;
     } finally {
       lock.unlock();

@@ -1,0 +1,110 @@
+package io.metastore.raft.directory;
+
+import io.metastore.api.file.UnixFile;
+import io.metastore.protocol.logging.LogLine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * User who gets the files that root creates in a data directory, so that the member can still use
+ * them. It is found before the first file is created.
+ *
+ * @param heir empty if the directory is root's own
+ * @param created directories that did not exist, or that root has only prepared
+ * @param fresh true if the directory had no log, so that its link is one of this process
+ */
+record DirectoryHeir(Path directory, Optional<UnixFile> heir, List<Path> created, boolean fresh) {
+  private static final Logger LOG = LoggerFactory.getLogger(DirectoryHeir.class);
+
+  /** Finds the owner of the member's files, or else that of the directory. */
+  static DirectoryHeir of(Path directory, Optional<Path> logDirectory) {
+    List<Path> created = missing(directory);
+    logDirectory.ifPresent(named -> created.addAll(missing(named)));
+    Optional<UnixFile> heir =
+        user(directory.resolve(DataDirectory.IDENTITY_FILE)).or(() -> user(directory));
+    return new DirectoryHeir(directory, heir, created, !DataDirectory.holdsMember(directory));
+  }
+
+  /** As {@link #of}. A new or empty directory of root goes to the owner of the one above. */
+  static DirectoryHeir ofRestore(Path directory, Optional<Path> logDirectory) throws IOException {
+    DirectoryHeir found = of(directory, logDirectory);
+    boolean exists = Files.exists(directory);
+    if (found.heir.isPresent() || (exists && !MemberFiles.isPrepared(directory, logDirectory))) {
+      return found;
+    }
+    Path above =
+        exists ? directory.toRealPath().resolveSibling("") : DirectoryAccess.nearest(directory);
+    List<Path> created = new ArrayList<>(found.created);
+    if (exists) {
+      created.add(directory.toRealPath());
+    }
+    return new DirectoryHeir(directory, user(above), created, true);
+  }
+
+  private static Optional<UnixFile> user(Path path) {
+    return UnixFile.of(path).filter(file -> !file.isOfRoot() && !file.isSticky());
+  }
+
+  private static List<Path> missing(Path path) {
+    List<Path> missing = new ArrayList<>();
+    for (Path next = path.toAbsolutePath();
+        next != null && Files.notExists(next, LinkOption.NOFOLLOW_LINKS);
+        next = next.getParent()) {
+      missing.add(next);
+    }
+    return missing;
+  }
+
+  /**
+   * Gives the member's files of root to the heir. Does nothing in a process of another user.
+   *
+   * @param log path of the log's folder
+   */
+  void handOver(Path log) throws IOException {
+    UnixFile user = heir.orElse(null);
+    if (user == null) {
+      return;
+    }
+    int given = 0;
+    if (Files.isDirectory(directory)) {
+      for (Path entry : MemberFiles.all(directory)) {
+        given += give(user, entry);
+      }
+      // The heir could have pointed an older link to any folder of root.
+      if (Files.isDirectory(log)
+          && (fresh || UnixFile.of(log).filter(own -> own.user() == user.user()).isPresent())) {
+        given += give(user, log.toRealPath());
+      }
+    }
+    for (Path made : created) {
+      given += user.takeFromRoot(made) ? 1 : 0;
+    }
+    if (given > 0) {
+      LogLine.info(LOG)
+          .addKeyValue("data-dir", directory)
+          .addKeyValue("uid", user.user())
+          .log("files that root has created were given to the directory's user");
+    }
+  }
+
+  /** A folder comes after its entries, so that a new one stays closed to the heir until then. */
+  private static int give(UnixFile user, Path entry) throws IOException {
+    int given = 0;
+    if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS) && Files.isReadable(entry)) {
+      try (Stream<Path> entries = Files.list(entry)) {
+        for (Path inner : entries.toList()) {
+          given += give(user, inner);
+        }
+      }
+    }
+    return given + (user.takeFromRoot(entry) ? 1 : 0);
+  }
+}

@@ -88,7 +88,7 @@ record DirectoryHeir(Path directory, Optional<UnixFile> heir, List<Path> created
       given += user.takeFromRoot(made) ? 1 : 0;
     }
     if (given > 0) {
-      LogLine.info(LOG)
+      LogLine.warn(LOG)
           .addKeyValue("data-dir", directory)
           .addKeyValue("uid", user.user())
           .log("files that root has created were given to the directory's user");

@@ -45,9 +45,9 @@ final class LogOwner {
     Path real = folder.toRealPath();
     Optional<Path> recorded = recorded(real);
     if (recorded.isPresent()) {
-      return isHidden(recorded.get()) || isRival(recorded.get(), home, real)
-          ? recorded
-          : Optional.empty();
+      // A log within this directory has come along with it, even from a place that is hidden.
+      boolean doubtful = isHidden(recorded.get()) && !real.startsWith(home);
+      return doubtful || isRival(recorded.get(), home, real) ? recorded : Optional.empty();
     }
     // The log of an earlier release may lie within its owner, or beside it.
     for (Path above = real.getParent(); above != null; above = above.getParent()) {

@@ -45,8 +45,7 @@ final class EtcdTakeover {
   static boolean run(ServerConfig config, StorageEngineProvider engine)
       throws ConfigException, StartException, IOException {
     Path directory = config.member().dataDirectory();
-    // Data that this user cannot see would count as missing.
-    StoppedMember.requireAccess(directory);
+    requireAccess(config);
     if (!EtcdDirectory.isOne(directory)) {
       return false;
     }
@@ -77,6 +76,18 @@ final class EtcdTakeover {
       var unused = restore.run(etcd.contents(), 0);
     }
     return true;
+  }
+
+  /** Data that this user cannot see would count as missing. */
+  private static void requireAccess(ServerConfig config) throws ConfigException, StartException {
+    try {
+      StoppedMember.requireAccess(config.member().dataDirectory());
+    } catch (StartException e) {
+      if (e.kind() != StartException.Kind.SETTING) {
+        throw e;
+      }
+      throw new ConfigException(config.spelled("data-dir") + ": " + e.reason());
+    }
   }
 
   /**

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns authentication on in a cluster that has never had a user or a role (ADR 97).
+ * Turns authentication on in a cluster that has never had a user or a role (ADR 98).
  *
  * <p>It proposes the commands that a person would: add the user root, add the role root, grant it,
  * and enable authentication. Any number of members may do that at once, and each continues where

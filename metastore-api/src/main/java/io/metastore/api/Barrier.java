@@ -1,6 +1,5 @@
 package io.metastore.api;
 
-import io.metastore.api.Range.SortBy;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
@@ -96,7 +95,7 @@ public final class Barrier {
    * neither a lost answer nor a compaction hides it.
    */
   private OptionalLong await(Contender party, Place place) {
-    Range all = Range.of(queue.allKeys()).ascending(SortBy.CREATE_REVISION);
+    Range all = queue.inOrder();
     while (true) {
       TxnResult now = party.readInPlace(place, Range.of(place.key()), all);
       KeyValue own = now.range(0).first().orElseThrow();

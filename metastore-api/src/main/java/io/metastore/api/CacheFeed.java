@@ -144,7 +144,10 @@ final class CacheFeed {
         mustList = true;
         confirmedNanos = System.nanoTime() - stalenessNanos;
         if (!warned) {
-          LOG.log(Level.ERROR, "the cache of " + keys + " has failed, and reads all keys again", e);
+          LOG.log(
+              Level.ERROR,
+              "the cache of " + KeysText.of(keys) + " has failed, and reads all keys again",
+              e);
         }
         recover(
             Causes.with(new UnavailableException(ErrorCode.OTHER, "failed unexpectedly: " + e), e));
@@ -159,7 +162,11 @@ final class CacheFeed {
     if (Backoff.isStopped(cause)) {
       stopped = true;
       if (store.failure().isPresent()) {
-        LOG.log(Level.WARNING, "the cache of {0} has ended: {1}", keys, cause.getMessage());
+        LOG.log(
+            Level.WARNING,
+            "the cache of {0} has ended: {1}",
+            KeysText.of(keys),
+            cause.getMessage());
       }
       return;
     }
@@ -174,11 +181,14 @@ final class CacheFeed {
   private void reportContact() {
     boolean inTouch = isInTouch();
     if (inTouch && warned) {
-      LOG.log(Level.INFO, "the cache of {0} follows the store again", keys);
+      LOG.log(Level.INFO, "the cache of {0} follows the store again", KeysText.of(keys));
     } else if (!inTouch && !warned && !stopped) {
       String reason = failure().map(Throwable::getMessage).orElse("it lags behind the store");
       LOG.log(
-          Level.WARNING, "the cache of {0} may be out of date, trying again: {1}", keys, reason);
+          Level.WARNING,
+          "the cache of {0} may be out of date, trying again: {1}",
+          KeysText.of(keys),
+          reason);
     }
     warned = !inTouch;
     listeners.contact(inTouch);
@@ -275,7 +285,7 @@ final class CacheFeed {
     LOG.log(
         Level.WARNING,
         "the store was restored or replaced; the cache of {0} reads all keys again",
-        keys);
+        KeysText.of(keys));
     warned = true;
     mustList = true;
     confirmedNanos = System.nanoTime() - stalenessNanos;

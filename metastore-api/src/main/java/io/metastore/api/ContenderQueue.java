@@ -7,6 +7,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.host.TaskErrors;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -278,7 +279,22 @@ final class ContenderQueue {
 
   /** Reads the first entry. */
   RangeResult front() {
-    return store.range(Range.of(allKeys()).ascending(SortBy.CREATE_REVISION).limit(1));
+    return store.range(inOrder().limit(1));
+  }
+
+  /** Selects the entries of all contenders, beginning with the first. */
+  Range inOrder() {
+    return Range.of(allKeys()).ascending(SortBy.CREATE_REVISION);
+  }
+
+  /** Returns the name that the program has given, for the log. */
+  String name() {
+    byte[] bytes = prefix.toByteArray();
+    return Bytes.copyOf(Arrays.copyOf(bytes, bytes.length - 1)).toString();
+  }
+
+  RecipeSession session() {
+    return RecipeSession.of(store);
   }
 
   /** Selects the keys of all contenders. */

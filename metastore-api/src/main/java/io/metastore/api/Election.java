@@ -5,6 +5,7 @@ import io.metastore.api.error.RefusedException;
 import io.metastore.api.host.CheckReturnValue;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -22,22 +23,34 @@ import org.jspecify.annotations.Nullable;
  * clients of etcd can take part. Thread-safe.
  */
 public final class Election {
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
   private final Metastore store;
   private final ContenderQueue queue;
+  private final Duration stopTimeout;
 
   Election(Metastore store, String name) {
-    this(store, new ContenderQueue(store, name));
+    this(store, new ContenderQueue(store, name), STOP_TIMEOUT);
   }
 
-  private Election(Metastore store, ContenderQueue queue) {
+  private Election(Metastore store, ContenderQueue queue, Duration stopTimeout) {
     this.store = store;
     this.queue = queue;
+    this.stopTimeout = stopTimeout;
   }
 
   /** Leadership of the winner. It lasts until it is closed or lost. Thread-safe. */
   public static final class Leadership extends HeldPlace {
+    // Null for the winner of a campaign.
+    private final @Nullable Candidature candidature;
+
     Leadership(ContenderQueue.Front front) {
+      this(front, null);
+    }
+
+    Leadership(ContenderQueue.Front front, @Nullable Candidature candidature) {
       super(front);
+      this.candidature = candidature;
       // leader() and observe() show the key and its lease to every client.
       front.keyShown().set(true);
     }
@@ -62,6 +75,20 @@ public final class Election {
      */
     public void proclaim(String value) {
       front.place().update(front.store(), bytes(value));
+    }
+
+    /**
+     * Resigns. The leadership of a {@linkplain #join candidate} ends as with {@link
+     * ElectionCandidate#close()}, and the candidate then queues again. If the store cannot be
+     * reached, the resignation is repeated in the background. Closing twice is harmless.
+     */
+    @Override
+    public void close() {
+      if (candidature == null) {
+        super.close();
+      } else {
+        candidature.end();
+      }
     }
   }
 
@@ -175,7 +202,23 @@ public final class Election {
    */
   @CheckReturnValue
   public Election withTtl(Duration ttl) {
-    return new Election(store, queue.withTtl(ttl));
+    return new Election(store, queue.withTtl(ttl), stopTimeout);
+  }
+
+  /**
+   * Returns the same election with another limit for the stop of a {@linkplain #join candidate's}
+   * leadership; the default is 10 seconds. If {@code onElected} and {@code onDeposed} have not
+   * returned by then, the candidate logs a warning and stops renewing its lease. The next leader
+   * begins when that lease expires, or when the callbacks return.
+   *
+   * @throws IllegalArgumentException if the time is not positive
+   */
+  @CheckReturnValue
+  public Election withStopTimeout(Duration timeout) {
+    if (!Arguments.present(timeout, "timeout").isPositive()) {
+      throw new IllegalArgumentException("the stop timeout must be positive, but is " + timeout);
+    }
+    return new Election(store, queue, timeout);
   }
 
   /**
@@ -183,16 +226,24 @@ public final class Election {
    * store is down. The two callbacks alternate, on a thread of the candidate. What they throw is
    * logged.
    *
+   * <p>A leadership ends when it is lost, when {@code onElected} throws, or when the program closes
+   * the leadership, the candidate or the store. The order is always the same: {@code onElected} is
+   * interrupted if it still runs, {@code onDeposed} runs, and then the candidate gives up its key.
+   * That may take up to the {@linkplain #withStopTimeout stop timeout}.
+   *
+   * <p>A callback may close any of the three. If {@code onElected} does so, it has half a second to
+   * return before it is interrupted. If a callback closes the store or calls {@link System#exit},
+   * the key stays until its lease expires.
+   *
    * @param value the value that other clients see for this leader
-   * @param onElected gets each leadership, which goes on when the callback returns. A callback that
-   *     still runs at a loss or a close is interrupted. If it throws, or if the leadership is
-   *     closed, the candidate resigns and queues again
+   * @param onElected gets each leadership, which goes on when the callback returns. Unless the
+   *     candidate or the store is closed, the candidate queues again after each leadership
    * @param onDeposed runs when that leadership has ended in any way, and {@code onElected} has
    *     returned. A paused program cannot be told in time, so writes still need {@link
    *     Leadership#stillLeading()}
    */
   public ElectionCandidate join(String value, Consumer<Leadership> onElected, Runnable onDeposed) {
-    return ElectionCandidate.start(queue, bytes(value), onElected, onDeposed);
+    return ElectionCandidate.start(queue, stopTimeout, bytes(value), onElected, onDeposed);
   }
 
   /**
@@ -249,6 +300,14 @@ public final class Election {
    */
   public Optional<KeyValue> leader() {
     return queue.front().first();
+  }
+
+  /**
+   * Returns the entries of all candidates, with the values that they announced. The leader is the
+   * first, and the others follow in the order in which they would win.
+   */
+  public List<KeyValue> candidates() {
+    return store.range(queue.inOrder()).entries();
   }
 
   /** Returns the current leader and then every later one. */

@@ -2,10 +2,10 @@ package io.metastore.api;
 
 import io.metastore.api.error.MetastoreException;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,46 +24,52 @@ public final class ElectionCandidate implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(ElectionCandidate.class.getName());
 
   private final ContenderQueue queue;
+  private final Duration stopTimeout;
   private final Bytes value;
   private final Consumer<Election.Leadership> onElected;
   private final Runnable onDeposed;
-  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final RecipeSession session;
   private final ReentrantLock lock = new ReentrantLock();
-  // Guarded by lock: identifies the present campaign; null during a clean-up, which gets no
-  // interrupt.
-  private @Nullable Object attempt;
+  // Signalled when the candidate wins, and when it is closed.
+  private final Condition changed = lock.newCondition();
+  // Also set by the close of the store. It is written before close() reads the candidature, and
+  // read after the thread has written that. So one of the two sees the other.
   private volatile boolean closed;
 
   // The candidate's thread writes the fields below. They outlast an Error of that thread.
-  private volatile @Nullable Thread thread;
+  private volatile @Nullable Candidature candidature;
   private volatile Election.@Nullable Leadership leadership;
   private @Nullable MetastoreException failure;
-  private @Nullable Lease lease;
   private boolean toldElected;
 
   private ElectionCandidate(
       ContenderQueue queue,
+      Duration stopTimeout,
       Bytes value,
       Consumer<Election.Leadership> onElected,
       Runnable onDeposed) {
     this.queue = queue;
+    this.stopTimeout = stopTimeout;
     this.value = value;
     this.onElected = Arguments.present(onElected, "onElected");
     this.onDeposed = Arguments.present(onDeposed, "onDeposed");
+    this.session = queue.session();
   }
 
   static ElectionCandidate start(
       ContenderQueue queue,
+      Duration stopTimeout,
       Bytes value,
       Consumer<Election.Leadership> onElected,
       Runnable onDeposed) {
-    ElectionCandidate candidate = new ElectionCandidate(queue, value, onElected, onDeposed);
+    var candidate = new ElectionCandidate(queue, stopTimeout, value, onElected, onDeposed);
     Background.startRestarting("candidate", candidate::run);
     return candidate;
   }
 
   /**
-   * Returns true while this candidate leads. It turns false before another one can win by the TTL.
+   * Returns true while this candidate leads. It turns false before another one can win by the TTL,
+   * and as soon as the leader is asked to stop.
    */
   public boolean isLeading() {
     return leadership().isPresent();
@@ -74,122 +80,136 @@ public final class ElectionCandidate implements AutoCloseable {
     return Optional.ofNullable(leadership).filter(Election.Leadership::isLeading);
   }
 
+  /**
+   * Waits until this candidate leads, for a limited time. The candidate stays in the election in
+   * either case. {@code onElected} may not have begun yet when this method returns.
+   *
+   * @return the leadership; empty if the time has passed, or if the candidate or its store is
+   *     closed
+   * @throws InterruptedException if the calling thread is interrupted
+   */
+  public Optional<Election.Leadership> awaitLeadership(Duration timeout)
+      throws InterruptedException {
+    long left = Arguments.timeoutNanos(timeout);
+    lock.lockInterruptibly();
+    try {
+      Optional<Election.Leadership> present = leadership();
+      while (present.isEmpty() && !closed && left > 0) {
+        left = changed.awaitNanos(left);
+        present = leadership();
+      }
+      return present;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void signal() {
+    lock.lock();
+    try {
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   private void run() {
-    thread = Thread.currentThread();
     leave();
     Backoff backoff = Backoff.forOutage();
-    boolean stopped = false;
-    while (!closed && !stopped) {
+    while (!closed) {
+      Candidature own = new Candidature(queue.name(), stopTimeout);
+      candidature = own;
       try {
-        campaignAndLead();
+        campaignAndLead(own);
       } catch (MetastoreException e) {
-        stopped = Backoff.isStopped(e);
-        report(e);
+        if (Backoff.isStopped(e)) {
+          closed = true;
+        } else if (!own.isAsked()) {
+          report(e);
+        }
       } finally {
         leave();
       }
-      if (!closed && !stopped) {
+      if (!closed) {
         backoff.pause();
       }
     }
-    ended.complete(null);
+    signal();
   }
 
-  private void campaignAndLead() {
-    Object own = new Object();
-    enter(own);
+  private void campaignAndLead(Candidature own) {
+    session.add(own);
     if (closed) {
       return;
     }
-    lease = queue.newLease();
-    Election.Leadership won = new Election.Leadership(queue.awaitFrontOwning(lease, value));
-    leadership = won;
+    ContenderQueue.Front front = queue.awaitFrontOwning(own.own(queue.newLease()), value);
+    Election.Leadership won = new Election.Leadership(front, own);
     failure = null;
-    won.onLost(() -> interrupt(own));
+    if (!own.win(front.tenure())) {
+      return;
+    }
+    leadership = won;
+    signal();
     try {
-      if (won.isLeading() && !closed) {
-        toldElected = true;
-        onElected.accept(won);
-      }
-      // The callback may have consumed the interrupt of a close.
-      if (!closed) {
-        won.awaitLost(ChronoUnit.FOREVER.getDuration());
-      }
+      toldElected = true;
+      onElected.accept(won);
+      won.awaitLost(ChronoUnit.FOREVER.getDuration());
     } catch (Exception e) {
       // Checked exceptions too: callbacks in other languages throw them.
-      if (won.isLeading() && !closed) {
-        LOG.log(Level.WARNING, "the leader of " + queue.allKeys() + " has failed, and resigns", e);
+      if (won.isLeading() && !own.isAsked()) {
+        String leader = "the leader of the election " + queue.name();
+        LOG.log(Level.WARNING, leader + " has failed, and resigns", e);
       }
     }
   }
 
   /** Tells the program first, so that it has stopped when the next leader begins. */
   private void leave() {
-    enter(null);
-    Election.Leadership former = leadership;
-    if (former != null) {
-      former.front.tenure().release();
-      leadership = null;
+    Candidature own = candidature;
+    if (own == null) {
+      return;
     }
+    own.beginCleanUp();
+    leadership = null;
     if (toldElected) {
       toldElected = false;
       try {
         onDeposed.run();
       } catch (Exception e) {
-        LOG.log(Level.WARNING, "the former leader of " + queue.allKeys() + " has failed", e);
+        String leader = "the former leader of the election " + queue.name();
+        LOG.log(Level.WARNING, leader + " has failed", e);
       }
     }
-    if (lease != null) {
-      Background.despiteInterrupt(lease::close);
-      lease = null;
-    }
+    own.finish();
+    session.remove(own);
+    candidature = null;
   }
 
   /** Logs a failure, unless the last campaign has ended in the same way. */
   private void report(MetastoreException cause) {
     MetastoreException last = failure;
-    if (!closed && !Backoff.isStopped(cause) && (last == null || last.code() != cause.code())) {
+    if (last == null || last.code() != cause.code()) {
       LOG.log(
           Level.WARNING,
-          "the candidate for {0} is not in the queue, trying again: {1}",
-          queue.allKeys(),
+          "the candidate of the election {0} is not in the queue, trying again: {1}",
+          queue.name(),
           cause.getMessage());
     }
     failure = cause;
   }
 
-  private void enter(@Nullable Object next) {
-    lock.lock();
-    try {
-      attempt = next;
-      boolean unused = Thread.interrupted();
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /** Interrupts the candidate's thread if it is still at an attempt; at any attempt for null. */
-  private void interrupt(@Nullable Object meant) {
-    lock.lock();
-    try {
-      if (attempt != null && (meant == null || meant.equals(attempt))) {
-        Objects.requireNonNull(thread).interrupt();
-      }
-    } finally {
-      lock.unlock();
-    }
-  }
-
   /**
-   * Leaves the election. A leader is told first, and then resigns. Waits for both, unless a
-   * callback is the caller. Closing twice is harmless.
+   * Leaves the election. A leader's work is interrupted, {@code onDeposed} runs, and then the
+   * leader resigns. Waits for all that up to the {@linkplain Election#withStopTimeout stop
+   * timeout}, unless a callback is the caller. Closing twice is harmless.
    */
   @Override
   public void close() {
     closed = true;
-    if (!Thread.currentThread().equals(thread)) {
-      interrupt(null);
-      ended.join();
+    signal();
+    Candidature present = candidature;
+    if (present != null) {
+      present.end();
     }
   }
 }

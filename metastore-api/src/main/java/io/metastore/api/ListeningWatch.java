@@ -182,7 +182,7 @@ public final class ListeningWatch implements AutoCloseable {
   }
 
   private void warnOfEnd(@Nullable String reason) {
-    LOG.log(Level.WARNING, "the watch of {0} has ended: {1}", keys, reason);
+    LOG.log(Level.WARNING, "the watch of {0} has ended: {1}", KeysText.of(keys), reason);
   }
 
   private void call(Runnable call) {
@@ -195,7 +195,10 @@ public final class ListeningWatch implements AutoCloseable {
   }
 
   private void warnOfListener(Throwable failure) {
-    LOG.log(Level.WARNING, "the listener of the watch of " + keys + " has failed", failure);
+    LOG.log(
+        Level.WARNING,
+        "the listener of the watch of " + KeysText.of(keys) + " has failed",
+        failure);
   }
 
   /**

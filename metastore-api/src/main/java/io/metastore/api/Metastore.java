@@ -267,7 +267,8 @@ public interface Metastore extends AutoCloseable {
   void awaitEnd() throws InterruptedException;
 
   /**
-   * Closes the store. Calls that wait for a lock or at a barrier leave their queues. Watches end,
+   * Closes the store. Calls that wait for a lock or at a barrier leave their queues, and the
+   * candidates of elections are {@linkplain ElectionCandidate#close() closed}. Then watches end,
    * leases are no longer renewed and end by their TTL, and all threads of the store end.
    *
    * <p>Any number of threads may call this method, any number of times: the store is closed once,

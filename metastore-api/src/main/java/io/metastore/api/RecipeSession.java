@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -17,9 +18,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * State that the recipes of one store share: spare leases, pending additions to counters, and the
- * calls that wait in queues (ADR 82). On a store that is no {@link RecipeHost}, each recipe has a
- * session of its own, which keeps no leases because nothing would close them. Thread-safe.
+ * State that the recipes of one store share: spare leases, pending additions to counters, the
+ * candidates of elections, and the calls that wait in queues (ADR 82). On a store that is no {@link
+ * RecipeHost}, each recipe has a session of its own, which keeps no leases because nothing would
+ * close them. Thread-safe.
  */
 final class RecipeSession implements RecipeSlot.Content {
   /** Longest time for which waiters delay the close of a store that does not answer. */
@@ -36,6 +38,7 @@ final class RecipeSession implements RecipeSlot.Content {
   private final QueueViews views = new QueueViews();
   // A future completes when its contender has won or has left the queue.
   private final Map<Contender, CompletableFuture<Void>> waiters = new ConcurrentHashMap<>();
+  private final Set<Candidature> candidatures = ConcurrentHashMap.newKeySet();
 
   private RecipeSession(RecipeSlot slot, int sparesMax) {
     this.slot = slot;
@@ -89,6 +92,17 @@ final class RecipeSession implements RecipeSlot.Content {
     }
   }
 
+  /** Makes the close of the store end a candidature first. Throws if that close has begun. */
+  void add(Candidature candidature) {
+    // In this order: either requireOpen() throws, or beforeClose() sees the candidature.
+    candidatures.add(candidature);
+    requireOpen();
+  }
+
+  void remove(Candidature candidature) {
+    candidatures.remove(candidature);
+  }
+
   boolean isClosing() {
     return slot.isClosing();
   }
@@ -102,11 +116,14 @@ final class RecipeSession implements RecipeSlot.Content {
 
   @Override
   public void beforeClose() {
+    List<Candidature> ending = List.copyOf(candidatures);
+    ending.forEach(Candidature::askAsLoss);
     List<CompletableFuture<Void>> leaving = new ArrayList<>(waiters.values());
     waiters.keySet().forEach(Contender::wake);
     views.endAll();
     await(spares.closeAll(), SPARES_DELAY_MAX);
     await(CompletableFuture.allOf(leaving.toArray(CompletableFuture<?>[]::new)), WAITERS_DELAY_MAX);
+    Background.despiteInterrupt(() -> ending.forEach(Candidature::awaitEnd));
   }
 
   private static void await(CompletableFuture<Void> cleanUp, Duration limit) {

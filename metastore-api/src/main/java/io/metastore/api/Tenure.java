@@ -89,6 +89,11 @@ final class Tenure {
     }
   }
 
+  /** Ends the tenure with a notice, unless it has ended before. */
+  void lose() {
+    end(State.LOST);
+  }
+
   void onLost(Runnable listener) {
     // Here, so that the listener inherits the class loader of its caller.
     Supplier<Thread> start = Background.prepare("holder-lost", listener);

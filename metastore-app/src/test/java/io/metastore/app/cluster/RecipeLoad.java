@@ -84,7 +84,7 @@ final class RecipeLoad implements AutoCloseable {
     sides = new HoldHistory(prefix + "sides", 1);
     counts = new CountHistory(prefix + "counter");
     rounds = new BarrierHistory(prefix + "barrier", PARTIES);
-    candidates = new CandidateLoad(prefix + "election");
+    candidates = new CandidateLoad(prefix + "election", TTL);
   }
 
   /** Opens the caches, and compacts changes that one of them has missed. */
@@ -137,8 +137,12 @@ final class RecipeLoad implements AutoCloseable {
   }
 
   private Metastore connect(List<Link> through) {
-    stores.add(Metastore.connect(ConnectOptions.to(urls(through)).withRequestTimeout(TIMEOUT)));
+    stores.add(client(through));
     return stores.getLast();
+  }
+
+  private static Metastore client(List<Link> through) {
+    return Metastore.connect(ConnectOptions.to(urls(through)).withRequestTimeout(TIMEOUT));
   }
 
   private void openCache(Metastore store) {
@@ -154,7 +158,7 @@ final class RecipeLoad implements AutoCloseable {
     for (Metastore store : stores.subList(0, CLIENTS)) {
       threads.repeat(() -> lockOnce(store));
       threads.repeat(() -> permitOnce(store));
-      candidates.join(store, TTL);
+      candidates.join(ownLinks(), RecipeLoad::client);
       // In a namespace, whose keys the checks find under their whole names.
       Metastore view = store.namespace(prefix);
       threads.repeat(() -> sideOnce(view));
@@ -373,6 +377,7 @@ final class RecipeLoad implements AutoCloseable {
   @Override
   public void close() {
     stop.countDown();
+    candidates.close();
     caches.forEach(PrefixCache::close);
     stores.forEach(Metastore::close);
     released.forEach(ReleasedClient::close);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.api.Delete;
 import io.metastore.api.Election;
 import io.metastore.api.ElectionCandidate;
+import io.metastore.api.KeyValue;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.Range;
@@ -74,6 +75,40 @@ final class ElectionCandidateTest {
       store.close();
       expect("-b");
     }
+  }
+
+  @Test
+  void candidatesAreListedInTheirOrderAndCanBeAwaited() throws Exception {
+    Duration patient = Duration.ofHours(1);
+    assertEquals(List.of(), election.candidates());
+    ElectionCandidate first = join(election, "z");
+    assertTrue(first.awaitLeadership(patient).orElseThrow().isLeading());
+    ElectionCandidate second = join(election, "a");
+    awaitQueue(2);
+    ElectionCandidate third = join(election, "m");
+    awaitQueue(3);
+
+    assertEquals(
+        List.of("z", "a", "m"), election.candidates().stream().map(KeyValue::valueText).toList());
+    assertTrue(second.awaitLeadership(Duration.ofMillis(10)).isEmpty());
+    Thread.ofVirtual().start(first::close);
+    assertTrue(second.awaitLeadership(patient).isPresent());
+    assertTrue(first.awaitLeadership(patient).isEmpty());
+    Thread.ofVirtual().start(store::close);
+    assertTrue(third.awaitLeadership(patient).isEmpty());
+  }
+
+  @Test
+  void closeOfTheStoreIsALossForListenersButAResignationIsNone() throws Exception {
+    ElectionCandidate candidate = join(election, "a");
+    Election.Leadership first = candidate.awaitLeadership(Duration.ofHours(1)).orElseThrow();
+    first.close();
+    Election.Leadership second = candidate.awaitLeadership(Duration.ofHours(1)).orElseThrow();
+
+    store.close();
+
+    assertFalse(first.awaitLost(Duration.ZERO));
+    assertTrue(second.awaitLost(Duration.ZERO));
   }
 
   @Test

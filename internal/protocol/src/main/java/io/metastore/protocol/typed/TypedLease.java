@@ -1,6 +1,7 @@
 package io.metastore.protocol.typed;
 
 import io.metastore.api.Lease;
+import io.metastore.api.host.RenewedLease;
 import io.metastore.core.message.LeaseKeepAliveRequest;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.protocol.Call;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * the lease protected; the last tenth allows for clock drift and for the holder to stop. An ended
  * lease stays ended, even if a late renewal is acknowledged. Thread-safe.
  */
-final class TypedLease implements Lease {
+final class TypedLease implements Lease, RenewedLease {
   private static final Logger LOG = LoggerFactory.getLogger(TypedLease.class);
 
   private static final int RENEWALS_PER_TTL = 3;
@@ -165,13 +166,18 @@ final class TypedLease implements Lease {
   }
 
   @Override
+  public void stopRenewing() {
+    ended.countDown();
+    // Frees the entry of the timer, which may be hours away.
+    pause.get().complete(null);
+  }
+
+  @Override
   public void close() {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    ended.countDown();
-    // Frees the entry of the timer, which may be hours away.
-    pause.get().complete(null);
+    stopRenewing();
     store.revokeClosed(id);
   }
 }

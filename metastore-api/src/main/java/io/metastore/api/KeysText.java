@@ -1,0 +1,17 @@
+package io.metastore.api;
+
+/** Words for a selection of keys, in the log. */
+final class KeysText {
+  private KeysText() {}
+
+  static String of(Keys keys) {
+    return switch (keys) {
+      case Keys.One(Bytes key) -> "the key " + key;
+      case Keys.From(Bytes from) -> from.equals(Bytes.EMPTY) ? "all keys" : "the keys from " + from;
+      case Keys.Between(Bytes from, Bytes to) ->
+          keys.equals(Keys.prefix(from))
+              ? "the prefix " + from
+              : "the keys from " + from + " to " + to;
+    };
+  }
+}

@@ -99,6 +99,10 @@
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
     <ratis.version>3.3.0</ratis.version>
     <shedlock.version>7.9.0</shedlock.version>
+    <!-- For a plug-in in a test, whose protobuf differs from the server's. -->
+    <plugin-mysql.version>9.4.0</plugin-mysql.version>
+    <plugin-protobuf.version>4.31.1</plugin-protobuf.version>
+    <plugin-hikari.version>7.0.2</plugin-hikari.version>
     <slf4j.version>2.0.20</slf4j.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>

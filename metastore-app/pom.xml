@@ -202,6 +202,40 @@
             </configuration>
           </execution>
           <execution>
+            <!-- The libraries of a plug-in in PluginModulesIT. They are not shipped. -->
+            <id>plugin-libraries</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${quick}</skip>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>com.mysql</groupId>
+                  <artifactId>mysql-connector-j</artifactId>
+                  <version>${plugin-mysql.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.google.protobuf</groupId>
+                  <artifactId>protobuf-java</artifactId>
+                  <version>${plugin-protobuf.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.zaxxer</groupId>
+                  <artifactId>HikariCP</artifactId>
+                  <version>${plugin-hikari.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.slf4j</groupId>
+                  <artifactId>slf4j-api</artifactId>
+                  <version>${slf4j.version}</version>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/plugin-libraries</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
             <!-- No dependency, because only the distribution has this library. -->
             <id>crypto-library</id>
             <phase>prepare-package</phase>

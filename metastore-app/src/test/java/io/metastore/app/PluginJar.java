@@ -94,7 +94,10 @@ public final class PluginJar {
       throws Exception {
     Path descriptor = write(module, "module-info", MODULE.formatted(module, directive));
     Path provider = write(module, "Provider", PROVIDER.formatted(module, name, constructor));
-    pack(jar, module, apiPath(), descriptor, provider);
+    // The jars beside it are its libraries.
+    Path libraries = Files.createDirectories(jar.getParent());
+    String path = apiPath() + (directive.isEmpty() ? "" : File.pathSeparator + libraries);
+    pack(jar, module, path, descriptor, provider);
   }
 
   /** Creates the jar of a plug-in for an older SPI, whose provider has no method {@code name}. */

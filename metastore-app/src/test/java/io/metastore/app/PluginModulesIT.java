@@ -1,9 +1,14 @@
 package io.metastore.app;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.testkit.network.FreePorts;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +32,47 @@ final class PluginModulesIT {
         Command.run(folder, Map.of(), Command.metastore("engines", "--plugins-dir=plugins"));
     assertTrue(engines.output().contains("tables"), engines::toString);
     assertTrue(engines.output().contains("driver registered"), engines::toString);
+  }
+
+  @Test
+  void aPluginGetsItsOwnLibrariesAndTheServersLogging() throws Exception {
+    Path plugin = Files.createDirectories(folder.resolve("plugins/sql"));
+    try (Stream<Path> libraries = Files.list(Path.of("target/plugin-libraries"))) {
+      for (Path library : libraries.toList()) {
+        Files.copy(library, plugin.resolve(library.getFileName()));
+      }
+    }
+    // The pool asks MySQL's driver for a connection to a port at which nothing listens.
+    String constructor =
+        """
+        try (var pool = new com.zaxxer.hikari.HikariDataSource()) {
+          pool.setJdbcUrl("jdbc:mysql://127.0.0.1:%d/none");
+          pool.getConnection();
+        } catch (java.sql.SQLException | RuntimeException e) {
+          System.out.println("refused by " + e.getClass().getName());
+        }
+        Class<?> message = com.mysql.cj.x.protobuf.Mysqlx.Ok.getDefaultInstance().getClass();
+        ClassLoader own = getClass().getClassLoader();
+        System.out.println("own protobuf " + (message.getSuperclass().getClassLoader() == own));
+        System.out.println("own logging " + (org.slf4j.Logger.class.getClassLoader() == own));
+        org.slf4j.LoggerFactory.getLogger("plugin").warn("a line of the plug-in");
+        """
+            .formatted(FreePorts.next());
+    String requires =
+        "requires java.sql; requires com.zaxxer.hikari; requires org.slf4j;"
+            + " requires mysql.connector.j;";
+    new PluginJar(folder).engine(plugin.resolve("sql.jar"), "sql", "tables", requires, constructor);
+
+    Command engines =
+        Command.run(folder, Map.of(), Command.metastore("engines", "--plugins-dir=plugins"));
+
+    assertEquals(0, engines.exitCode(), engines::toString);
+    for (String line :
+        List.of(
+            "tables .* ok", "refused by com.mysql.*", "own protobuf true", "own logging false")) {
+      assertTrue(engines.output().lines().anyMatch(one -> one.matches(line)), engines::toString);
+    }
+    assertTrue(engines.errors().contains("a line of the plug-in"), engines::toString);
   }
 
   @Test

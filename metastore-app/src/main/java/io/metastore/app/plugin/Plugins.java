@@ -4,10 +4,8 @@ import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.InstalledEngines;
 import java.io.IOException;
-import java.lang.module.Configuration;
 import java.lang.module.FindException;
 import java.lang.module.ModuleDescriptor;
-import java.lang.module.ModuleFinder;
 import java.lang.module.ResolutionException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -18,16 +16,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
  * Loader of the storage engines in a folder of plug-ins. Each plug-in is a folder with the engine's
- * modules and the libraries that the server does not have.
+ * modules and their libraries.
  *
- * <p>Each plug-in is a {@link ModuleLayer} with a class loader of its own above the server's
+ * <p>Each plug-in has a {@linkplain PluginModules class loader of its own} above the server's
  * modules. Two plug-ins may therefore contain different versions of one library. A broken plug-in
  * does not affect the others, while a broken module on the module path would prevent the start.
  */
@@ -93,15 +89,11 @@ final class Plugins {
 
   private static List<Found> load(Path folder) {
     try {
-      ModuleLayer layer = layer(folder);
-      layer.modules().forEach(Plugins::registerDrivers);
+      PluginModules plugin = PluginModules.of(folder);
+      plugin.descriptors().forEach(module -> registerDrivers(module, plugin.loader()));
       List<Found> engines = new ArrayList<>();
-      for (ServiceLoader.Provider<StorageEngineProvider> provider :
-          ServiceLoader.load(layer, StorageEngineProvider.class).stream().toList()) {
-        // The loader also finds the engines of the layers below.
-        if (provider.type().getModule().getLayer() == layer) {
-          engines.add(new Engine(folder, InstalledEngines.checked(provider.get())));
-        }
+      for (ServiceLoader.Provider<StorageEngineProvider> provider : plugin.engines()) {
+        engines.add(new Engine(folder, InstalledEngines.checked(provider.get())));
       }
       return engines.isEmpty()
           ? List.of(new Broken(folder, "no module in it provides a storage engine"))
@@ -122,12 +114,12 @@ final class Plugins {
    * JDBC looks for drivers only once, in one class loader. A driver registers itself when it is
    * initialised.
    */
-  private static void registerDrivers(Module module) {
-    for (ModuleDescriptor.Provides service : module.getDescriptor().provides()) {
+  private static void registerDrivers(ModuleDescriptor module, ClassLoader loader) {
+    for (ModuleDescriptor.Provides service : module.provides()) {
       if (service.service().equals("java.sql.Driver")) {
         for (String driver : service.providers()) {
           try {
-            var unused = Class.forName(driver, true, module.getClassLoader());
+            var unused = Class.forName(driver, true, loader);
           } catch (ClassNotFoundException | LinkageError e) {
             // The engine may not need it.
             LogLine.warn(LoggerFactory.getLogger(Plugins.class))
@@ -138,31 +130,5 @@ final class Plugins {
         }
       }
     }
-  }
-
-  private static ModuleLayer layer(Path folder) {
-    ModuleLayer parent = parent();
-    ModuleFinder finder = ModuleFinder.of(folder);
-    Set<String> modules =
-        finder.findAll().stream()
-            .map(module -> module.descriptor().name())
-            .collect(Collectors.toSet());
-    // With a second copy of the API, the provider would implement another interface of the same
-    // name.
-    String api = StorageEngineProvider.class.getPackageName();
-    if (modules.stream().anyMatch(module -> api.startsWith(module + "."))) {
-      throw new FindException(
-          "contains io.metastore.api, which the server provides: remove that jar from the"
-              + " plug-in");
-    }
-    Configuration configuration =
-        parent.configuration().resolveAndBind(finder, ModuleFinder.of(), modules);
-    return parent.defineModulesWithOneLoader(configuration, Plugins.class.getClassLoader());
-  }
-
-  /** Returns the layer of the server's modules; the boot layer if it runs on the class path. */
-  private static ModuleLayer parent() {
-    ModuleLayer own = Plugins.class.getModule().getLayer();
-    return own == null ? ModuleLayer.boot() : own;
   }
 }

@@ -188,12 +188,12 @@ final class PluginsTest {
   }
 
   @Test
-  void copyOfTheApiIsNamed() throws Exception {
-    jars.engine(plugins.resolve("bad/bad.jar"), "bad", "disk");
-    jars.empty(plugins.resolve("bad/api.jar"), "io.metastore.api");
-    assertEquals(
-        "contains io.metastore.api, which the server provides: remove that jar from the plug-in",
-        warning("bad"));
+  void copiesOfTheApiAndTheLoggingAreLeftOut() throws Exception {
+    addGood();
+    jars.empty(plugins.resolve("good/api.jar"), "io.metastore.api");
+    jars.empty(plugins.resolve("good/logging.jar"), "org.slf4j");
+    assertEquals(List.of(), installed().warnings());
+    assertGoodWorks();
   }
 
   @Test

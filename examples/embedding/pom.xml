@@ -35,6 +35,13 @@
       <groupId>io.metastore</groupId>
       <artifactId>metastore-store-rocksdb</artifactId>
     </dependency>
+    <!-- Prints MetaStore's warnings. Leave it out if your program has a logging library. -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <version>2.0.20</version>
+      <scope>runtime</scope>
+    </dependency>
     <!-- Stores for tests. -->
     <dependency>
       <groupId>io.metastore</groupId>
@@ -64,7 +71,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>--enable-native-access=ALL-UNNAMED</argLine>
+          <argLine>@jvm.options</argLine>
         </configuration>
       </plugin>
       <plugin>

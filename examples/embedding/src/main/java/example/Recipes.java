@@ -8,9 +8,11 @@ import io.metastore.api.Metastore;
 import io.metastore.api.PrefixCache;
 import io.metastore.api.Put;
 import io.metastore.api.Txn;
+import io.metastore.api.WatchEvent;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 
 /** Program that uses the common recipes. The argument is the store's directory. */
 public final class Recipes {
@@ -21,11 +23,11 @@ public final class Recipes {
   public static void main(String[] arguments) throws InterruptedException {
     try (Metastore store = Metastore.embedded(Path.of(arguments[0])).open()) {
       try (PrefixCache config = store.cache("/config/")) {
-        config.addListener(change -> System.out.println("changed keys: " + change.events().size()));
-        long revision = store.put("/config/limit", "10").revision();
-        if (config.awaitRevision(revision, Duration.ofMinutes(1))) {
-          System.out.println("limit " + config.get("/config/limit").orElseThrow().valueText());
-        }
+        BlockingQueue<WatchEvent> changes = new LinkedBlockingQueue<>();
+        config.addListener(change -> changes.addAll(change.events()));
+        store.put("/config/limit", "10");
+        System.out.println("changed " + changes.take().key());
+        System.out.println("limit " + config.get("/config/limit").orElseThrow().valueText());
       }
 
       store.update("/motto", old -> old.orElse("hello") + "!");
@@ -39,10 +41,8 @@ public final class Recipes {
       }
 
       Election election = store.election("/leader").withTtl(TTL);
-      CountDownLatch elected = new CountDownLatch(1);
-      try (var me = election.join("me", term -> elected.countDown(), () -> {})) {
-        elected.await();
-        System.out.println("leading " + me.isLeading());
+      try (var me = election.join("me", term -> {}, () -> System.out.println("stop leading"))) {
+        System.out.println("leading " + me.awaitLeadership(Duration.ofMinutes(1)).isPresent());
       }
 
       try (FairSemaphore.Permit permit = store.semaphore("/permits/export", 3).acquire()) {

@@ -53,12 +53,17 @@ final class ExamplesIT {
 
   private static List<String> runJobsAgainst(int port) throws Exception {
     String command = EMBEDDING.command("example.Jobs data");
-    return Program.run(
-        jobs.folder(), "sh", "-c", command.replace("Jobs data", "Jobs http://127.0.0.1:" + port));
+    return wholeOutput(command.replace("Jobs data", "Jobs http://127.0.0.1:" + port));
   }
 
-  private static List<String> withoutLog(List<String> lines) {
-    return lines.stream().filter(JOBS::contains).toList();
+  /**
+   * Runs a command of a guide without the tests' options for the JVM, and returns all its output
+   * and errors. Only true warnings of a slow machine are left out.
+   */
+  private static List<String> wholeOutput(String command) throws Exception {
+    return Program.run(jobs.folder(), "sh", "-c", "unset JDK_JAVA_OPTIONS; " + command).stream()
+        .filter(line -> !line.matches(".* WARN io.metastore.* (slow|stall).*"))
+        .toList();
   }
 
   @Test
@@ -77,7 +82,7 @@ final class ExamplesIT {
     int peerPort = FreePorts.next();
     String serve = PLUGINS.command("serve --storage=mvstore");
     try (Distribution.Server server = distribution.serve(project, serve, port, peerPort)) {
-      assertEquals(JOBS, withoutLog(runJobsAgainst(port)));
+      assertEquals(JOBS, runJobsAgainst(port));
       etcdctl(port, List.of("OK"), "put", "a", "b");
       assertTrue(server.isAlive());
     }
@@ -110,7 +115,7 @@ final class ExamplesIT {
 
   @Test
   void firstProgramOfTheGuideSaysHello() throws Exception {
-    assertTrue(EMBEDDING.run(jobs.folder(), "example.Hello").contains("hello"));
+    assertEquals(List.of("hello"), wholeOutput(EMBEDDING.command("example.Hello")));
   }
 
   @Test
@@ -127,20 +132,22 @@ final class ExamplesIT {
     String script =
         "PATH=$0 && unset JDK_JAVA_OPTIONS && javac -p target/lib -d target/classes *.java && "
             + new Guide("docs/reference/java.md").command("example/example.Hello");
-    assertTrue(Program.run(folder, "sh", "-c", script, tools.toString()).contains("hello"));
+    Files.copy(jobs.folder().resolve("jvm.options"), folder.resolve("jvm.options"));
+    assertEquals(List.of("hello"), Program.run(folder, "sh", "-c", script, tools.toString()));
   }
 
   @Test
   void programOfTheRecipesUsesEachOnce() throws Exception {
     List<String> expected =
         List.of(
+            "changed /config/limit",
             "limit 10",
             "order 1",
             "leading true",
+            "stop leading",
             "exporting true",
             "/services/billing/host-1 is one of {host-1=10.0.0.1:8080}");
-    List<String> output = new Guide("docs/recipes.md").run(jobs.folder(), "example.Recipes");
-    assertEquals(expected, output.stream().filter(expected::contains).toList());
+    assertEquals(expected, wholeOutput(new Guide("docs/recipes.md").command("example.Recipes")));
   }
 
   @Test
@@ -151,8 +158,7 @@ final class ExamplesIT {
             .command("example.Cluster")
             .replaceFirst(":2380 ", ":" + FreePorts.next() + " ")
             .replaceFirst(":2381$", ":" + FreePorts.next());
-    List<String> output = Program.run(jobs.folder(), "sh", "-c", command);
-    assertEquals(expected, output.stream().filter(expected::contains).toList());
+    assertEquals(expected, wholeOutput(command));
   }
 
   @Test
@@ -170,15 +176,14 @@ final class ExamplesIT {
     try (Distribution.Server server =
         distribution.serve(distribution.folder(), serve, port, peerPort)) {
       etcdctl(port, List.of("OK"), "put", "a", "b");
-      List<String> output = Program.run(jobs.folder(), "sh", "-c", command);
-      assertTrue(output.contains("the copy has hello"), output::toString);
+      assertEquals(List.of("the copy has hello"), wholeOutput(command));
       assertTrue(server.isAlive());
     }
   }
 
   @Test
   void embeddingProgramRunsOnADirectoryAndFindsWhatItLeft() throws Exception {
-    assertEquals(JOBS, withoutLog(EMBEDDING.run(jobs.folder(), "example.Jobs data")));
+    assertEquals(JOBS, wholeOutput(EMBEDDING.command("example.Jobs data")));
     assertTrue(EMBEDDING.run(jobs.folder(), "example.Jobs data").contains("/jobs/1 exists"));
     assumeTrue(Runtime.version().feature() >= 25, "older runtimes have no start cache");
     EMBEDDING.run(jobs.folder(), "-XX:AOTCacheOutput=");

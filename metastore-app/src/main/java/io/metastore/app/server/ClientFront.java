@@ -53,6 +53,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Front end of a node: its client port, and its port for health and metrics if there is one. The
@@ -148,7 +149,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
    *
    * @param addresses addresses of the ports. Their TLS is closed with the ports
    * @param auth authentication of clients
-   * @param root turns authentication on in a new cluster; clients wait for that
+   * @param root turns authentication on in a new cluster; clients wait for that. Null for none
    * @throws StartException if a port cannot listen on an address
    */
   static ClientFront open(
@@ -157,7 +158,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       Monitoring monitoring,
       Limits limits,
       AuthOptions auth,
-      Optional<InitialRoot> root)
+      @Nullable InitialRoot root)
       throws StartException {
     PrometheusRegistry registry = monitoring.registry();
     Passwords passwords = new Passwords(auth.bcryptCost());
@@ -169,9 +170,10 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       AtomicBoolean serving = new AtomicBoolean(true);
       ConnectionSpreader spreader = reportingSpreader(node, serving, monitoring);
       Logins logins = logins(node.auth(), passwords, auth, new LoginMetrics(registry));
-      root.ifPresent(task -> scope.fork("initial-root", () -> task.run(passwords)));
-      var currency =
-          new NodeCurrency(node, () -> root.isPresent() && root.get().isPending(), timer);
+      if (root != null) {
+        scope.fork("initial-root", () -> root.run(passwords));
+      }
+      var currency = new NodeCurrency(node, () -> root != null && root.isPending(), timer);
       MemoryBudget memory = memory(node);
       EtcdServices services = services(currency, logins, limits, memory, timer, monitoring);
       undo.addFirst(services::close);

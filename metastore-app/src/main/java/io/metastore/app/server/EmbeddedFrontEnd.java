@@ -107,6 +107,6 @@ public final class EmbeddedFrontEnd implements FrontEndProvider {
             ConnectionLimits.defaults(),
             HttpOptions.defaults()),
         AuthOptions.defaults(),
-        Optional.empty());
+        /* root= */ null);
   }
 }

@@ -138,7 +138,7 @@ public final class Server implements AutoCloseable {
                     monitor, process, config.service().metrics() == MetricsDetail.EXTENSIVE, audit),
                 limits(config, drain),
                 config.service().auth(),
-                root);
+                root.orElse(null));
         Server server = new Server(member.name(), node, frontEnd, audit);
 
         if (config.cluster().forceNew()) {

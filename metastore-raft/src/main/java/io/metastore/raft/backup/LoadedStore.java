@@ -25,7 +25,6 @@ import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.StartException;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;

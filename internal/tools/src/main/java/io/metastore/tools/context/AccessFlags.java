@@ -141,7 +141,8 @@ public final class AccessFlags {
 
   /**
    * Returns the flags, completed only from a context that {@code --context} names. Keeps all
-   * endpoints; see {@link #requireOneCluster}. Warns if {@link #resolve} would take another cluster.
+   * endpoints; see {@link #requireOneCluster}. Warns if {@link #resolve} would take another
+   * cluster.
    */
   public ClusterAccess named(StandardStreams streams) throws IOException {
     ClusterAccess named = typed().completeNamed(context, streams);

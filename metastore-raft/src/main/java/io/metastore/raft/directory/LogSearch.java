@@ -87,6 +87,9 @@ record LogSearch(Path data, Path linked, long clusterId, long markedIndex) {
               .formatted(folder, linked);
     } else if (usable) {
       reason = stays(place) + ", or move that folder here while the member is stopped";
+    } else if (!Files.exists(parent) && inside().isEmpty()) {
+      // The disk may be lost. An instance of an automatic cluster must get as far as joining anew.
+      return Optional.empty();
     } else {
       reason =
           "lacks the folder %s with this member's log, which was in %s: %s"

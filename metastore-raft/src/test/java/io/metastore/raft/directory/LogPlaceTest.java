@@ -115,13 +115,29 @@ final class LogPlaceTest {
     assertRefused("copy/data", "old/wal", "belongs to the data directory old/data");
     assertEquals("copy/wal/2", start("copy/data", "copy/wal"));
     Files.move(at("old"), at("moved"));
-    assertRefused("moved/data", "old/wal", "lacks the folder 2");
+    assertNotMounted("moved/data", "old/wal");
     assertRefused("moved/data", "copy/wal", "belongs to the data directory copy/data");
-    try (DataDirectory unnamed = open("moved/data", null)) {
-      var refusal = assertThrows(StartException.class, () -> LogPlace.requireMounted(unnamed));
+    assertNotMounted("moved/data", null);
+    assertEquals("moved/wal/2", start("moved/data", "moved/wal"));
+  }
+
+  private void assertNotMounted(String data, @Nullable String wal) throws Exception {
+    try (DataDirectory directory = open(data, wal)) {
+      var refusal = assertThrows(StartException.class, () -> LogPlace.requireMounted(directory));
       assertEquals(StartException.Kind.SETTING, refusal.kind());
     }
-    assertEquals("moved/wal/2", start("moved/data", "moved/wal"));
+  }
+
+  /** An instance of an automatic cluster opens its directory before it sets the data aside. */
+  @Test
+  void aDirectoryWhoseLogDiskIsLostCanGoToANewMember() throws Exception {
+    found("data", "disk/wal", false);
+    FileTrees.delete(at("disk/wal/2"));
+    assertRefused("data", "elsewhere", "lacks the folder 2");
+    FileTrees.delete(at("disk/wal"));
+    assertNotMounted("data", "disk/wal");
+    SetAside.move(at("data"), OWN.memberId());
+    assertEquals("disk/wal/2", start("data", "disk/wal"));
   }
 
   @Test

@@ -44,9 +44,11 @@ public final class WholeFile {
         text.flush();
         channel.force(true);
       }
-      // A file that root replaces, as with sudo, stays its user's.
+      // A file that root replaces, as with sudo, stays its user's, but only in that user's folder.
+      // In /tmp anybody could have created it.
       UnixFile replaced = UnixFile.of(target).orElse(null);
-      if (replaced != null) {
+      if (replaced != null
+          && UnixFile.of(folder).filter(above -> above.user() == replaced.user()).isPresent()) {
         boolean unused = replaced.takeFromRoot(part);
       }
       DurableFiles.rename(part, target);

@@ -127,6 +127,16 @@ final class FileOwnersIT {
   }
 
   @Test
+  void aMemberWithAReadOnlyLogAndAMountedStoreCanBeSaved() throws Exception {
+    succeed("chown 4711 .");
+    serve(SERVICE, "022", "--wal-dir=wal");
+    succeed("mkdir -m 700 data/store/lost+found");
+    succeed(SERVICE + "\"$0\" snapshot save saved --data-dir=data");
+    succeed("chmod -R a-w wal");
+    succeed(SERVICE + "\"$0\" snapshot save salvaged --data-dir=data --salvage");
+  }
+
+  @Test
   void filesOfAnotherUserAreNamedWithTheCommandThatMendsThem() throws Exception {
     succeed("chown 4711 .");
     serve(SERVICE, "022", "--wal-dir=wal");

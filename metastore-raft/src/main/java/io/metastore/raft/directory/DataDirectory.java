@@ -132,8 +132,9 @@ public final class DataDirectory implements AutoCloseable {
       throw refused(path, "is a file, not a directory: name an empty or new directory");
     }
     DirectoryAccess.require(path);
-    DirectoryHeir heir = DirectoryHeir.of(path, logDirectory);
+    DirectoryHeir heir;
     try {
+      heir = DirectoryHeir.of(path, logDirectory);
       ClosedFolders.createNamed(path);
     } catch (IOException e) {
       throw unusable(path, "cannot be made", e);
@@ -365,7 +366,7 @@ public final class DataDirectory implements AutoCloseable {
         if (abandoned) {
           MemberFiles.remove(path, created, lock);
         }
-        heir.handOver(log());
+        heir.handOver(place.linked());
       }
     }
   }

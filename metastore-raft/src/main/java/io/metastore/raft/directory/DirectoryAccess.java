@@ -132,6 +132,9 @@ public final class DirectoryAccess {
 
   private static Optional<Path> firstDenied(List<Path> entries) throws IOException {
     for (Path entry : entries) {
+      if (entry.endsWith("lost+found")) {
+        continue; // the folder above is a disk of its own
+      }
       // The second look is for a file that a running member has deleted meanwhile.
       if (Files.exists(entry) && !isUsable(entry) && Files.exists(entry)) {
         return Optional.of(entry);

@@ -17,20 +17,24 @@ import org.slf4j.LoggerFactory;
  * User who gets the files that root creates in a data directory, so that the member can still use
  * them. It is found before the first file is created.
  *
+ * @param real real path of the directory at that time
  * @param heir empty if the directory is root's own
  * @param created directories that did not exist, or that root has only prepared
  * @param fresh true if the directory had no log, so that its link is one of this process
  */
-record DirectoryHeir(Path directory, Optional<UnixFile> heir, List<Path> created, boolean fresh) {
+record DirectoryHeir(
+    Path directory, Path real, Optional<UnixFile> heir, List<Path> created, boolean fresh) {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryHeir.class);
 
   /** Finds the owner of the member's files, or else that of the directory. */
-  static DirectoryHeir of(Path directory, Optional<Path> logDirectory) {
+  static DirectoryHeir of(Path directory, Optional<Path> logDirectory) throws IOException {
+    Path seen = DirectoryAccess.nearest(directory);
+    Path real = seen.toRealPath().resolve(seen.relativize(directory.toAbsolutePath())).normalize();
     List<Path> created = missing(directory);
     logDirectory.ifPresent(named -> created.addAll(missing(named)));
     Optional<UnixFile> heir =
         user(directory.resolve(DataDirectory.IDENTITY_FILE)).or(() -> user(directory));
-    return new DirectoryHeir(directory, heir, created, !DataDirectory.holdsMember(directory));
+    return new DirectoryHeir(directory, real, heir, created, !DataDirectory.holdsMember(directory));
   }
 
   /** As {@link #of}. A new or empty directory of root goes to the owner of the one above. */
@@ -46,7 +50,7 @@ record DirectoryHeir(Path directory, Optional<UnixFile> heir, List<Path> created
     if (exists) {
       created.add(directory.toRealPath());
     }
-    return new DirectoryHeir(directory, user(above), created, true);
+    return new DirectoryHeir(directory, found.real, user(above), created, true);
   }
 
   private static Optional<UnixFile> user(Path path) {
@@ -66,22 +70,24 @@ record DirectoryHeir(Path directory, Optional<UnixFile> heir, List<Path> created
   /**
    * Gives the member's files of root to the heir. Does nothing in a process of another user.
    *
-   * @param log path of the log's folder
+   * @param linked real path that a linked log had when it was created or opened
    */
-  void handOver(Path log) throws IOException {
+  void handOver(Optional<Path> linked) throws IOException {
     UnixFile user = heir.orElse(null);
     if (user == null) {
       return;
     }
     int given = 0;
-    if (Files.isDirectory(directory)) {
-      for (Path entry : MemberFiles.all(directory)) {
+    if (isInPlace(real)) {
+      for (Path entry : MemberFiles.all(real)) {
         given += give(user, entry);
       }
+      Path log = linked.orElse(null);
       // The heir could have pointed an older link to any folder of root.
-      if (Files.isDirectory(log)
+      if (log != null
+          && isInPlace(log)
           && (fresh || UnixFile.of(log).filter(own -> own.user() == user.user()).isPresent())) {
-        given += give(user, log.toRealPath());
+        given += give(user, log);
       }
     }
     for (Path made : created) {
@@ -93,6 +99,11 @@ record DirectoryHeir(Path directory, Optional<UnixFile> heir, List<Path> created
           .addKeyValue("uid", user.user())
           .log("files that root has created were given to the directory's user");
     }
+  }
+
+  /** Returns false if a folder is gone, or a link of the heir leads its real path elsewhere. */
+  private static boolean isInPlace(Path real) throws IOException {
+    return Files.isDirectory(real) && real.toRealPath().equals(real);
   }
 
   /** A folder comes after its entries, so that a new one stays closed to the heir until then. */

@@ -28,6 +28,8 @@ final class LogPlace implements AutoCloseable {
   private final Optional<Path> directory;
   // The folder or the link by which the log is reached.
   private volatile Path path;
+  // Real path of a linked log, as it was created or found.
+  private volatile @Nullable Path linked;
   // Held while a linked log is open.
   private volatile @Nullable LockFile lock;
 
@@ -46,6 +48,11 @@ final class LogPlace implements AutoCloseable {
   /** Returns the path of the log's folder. */
   Path path() {
     return path;
+  }
+
+  /** Returns the real path that a linked log had when it was created or opened. */
+  Optional<Path> linked() {
+    return Optional.ofNullable(linked);
   }
 
   /**
@@ -100,7 +107,9 @@ final class LogPlace implements AutoCloseable {
       throw refused("cannot be made or written (" + FileErrors.describe(e) + ")");
     }
     DurableFiles.syncName(folder);
-    Files.createSymbolicLink(log, folder.toRealPath());
+    Path real = folder.toRealPath();
+    linked = real;
+    Files.createSymbolicLink(log, real);
   }
 
   /**
@@ -121,6 +130,13 @@ final class LogPlace implements AutoCloseable {
     Path folder = search.find(directory).orElse(null);
     if (folder == null) {
       return; // a missing log is reported with the other damage
+    }
+    if (linked == null) {
+      linked = folder;
+    }
+    if (!claims && Files.isReadable(folder) && !Files.isWritable(folder)) {
+      path = folder; // a failing disk is often mounted read-only, and can still be saved
+      return;
     }
     DirectoryAccess.require(data, folder);
     lock =

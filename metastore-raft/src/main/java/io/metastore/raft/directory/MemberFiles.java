@@ -228,6 +228,15 @@ public final class MemberFiles {
     List<Path> all = withValues(directory);
     all.addAll(StoreFolders.named(directory, NEEDED));
     all.addAll(StoreFolders.named(directory, OTHERS));
+    // An operator may keep backups beside the member's snapshots.
+    Path snapshots = new StoreFolders(directory).snapshots();
+    if (Files.isDirectory(snapshots, LinkOption.NOFOLLOW_LINKS) && Files.isReadable(snapshots)) {
+      List<Path> own = data(directory).stream().filter(one -> one.startsWith(snapshots)).toList();
+      if (own.size() < StoreFolders.entries(snapshots).size()) {
+        all.remove(snapshots);
+        all.addAll(own);
+      }
+    }
     return all;
   }
 

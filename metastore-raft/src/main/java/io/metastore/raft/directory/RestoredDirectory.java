@@ -26,7 +26,7 @@ public final class RestoredDirectory implements AutoCloseable {
   private final Path path;
   private final boolean created;
   private final LockFile lock;
-  private final Optional<Path> logDirectory;
+  private final LogPlace place;
   private final DirectoryHeir heir;
   private boolean complete;
   private boolean closed;
@@ -35,7 +35,7 @@ public final class RestoredDirectory implements AutoCloseable {
       DirectoryHeir heir, Optional<Path> logDirectory, boolean created, LockFile lock) {
     this.path = heir.directory();
     this.heir = heir;
-    this.logDirectory = logDirectory;
+    this.place = new LogPlace(path, logDirectory);
     this.created = created;
     this.lock = lock;
   }
@@ -123,7 +123,7 @@ public final class RestoredDirectory implements AutoCloseable {
    * @throws StartException if the directory for the log cannot be used
    */
   public Path createLog(long memberId) throws IOException, StartException {
-    new LogPlace(path, logDirectory).createForRestore(memberId);
+    place.createForRestore(memberId);
     return path.resolve(DataDirectory.LOG);
   }
 
@@ -161,7 +161,7 @@ public final class RestoredDirectory implements AutoCloseable {
       if (!complete) {
         MemberFiles.remove(path, created, lock);
       }
-      heir.handOver(path.resolve(DataDirectory.LOG));
+      heir.handOver(place.linked());
     }
   }
 }

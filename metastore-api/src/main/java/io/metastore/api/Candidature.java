@@ -72,8 +72,15 @@ final class Candidature {
     } finally {
       lock.unlock();
     }
-    won.onLost(this::ask);
+    won.onLost(this::askUnlessAsked);
     return won.isHeld();
+  }
+
+  /** The close of the store is a loss too. A second interrupt would cut the work's stop short. */
+  private void askUnlessAsked() {
+    if (!isAsked()) {
+      ask();
+    }
   }
 
   boolean isAsked() {

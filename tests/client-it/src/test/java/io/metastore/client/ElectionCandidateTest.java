@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -146,6 +147,30 @@ final class ElectionCandidateTest {
     self.join().close();
     assertEquals(3, terms.get());
     assertEquals(List.of(), store.leases());
+  }
+
+  @Test
+  void closeOfTheStoreInterruptsTheWorkOnlyOnce() throws Exception {
+    Consumer<Election.Leadership> work =
+        term -> {
+          calls.add("works");
+          while (!Thread.interrupted()) {
+            LockSupport.park();
+          }
+          try {
+            // Like the wait for a worker thread. A second interrupt gets the time to show.
+            boolean unused = new CountDownLatch(1).await(300, TimeUnit.MILLISECONDS);
+            calls.add("stopped");
+          } catch (InterruptedException e) {
+            calls.add("interrupted again");
+          }
+        };
+    try (ElectionCandidate me = election.join("a", work, () -> {})) {
+      expect("works");
+      store.close();
+      expect("stopped");
+      assertFalse(me.isLeading());
+    }
   }
 
   @Test

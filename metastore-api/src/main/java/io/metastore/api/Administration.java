@@ -101,7 +101,10 @@ public interface Administration {
 
   /** Registration of a listener. */
   interface Listening extends AutoCloseable {
-    /** Ends the calls, and interrupts and awaits a running one. The listener may call this. */
+    /**
+     * Ends the calls. Interrupts a running one, and waits up to five seconds for it. The listener
+     * may call this.
+     */
     @Override
     void close();
   }

@@ -1,9 +1,14 @@
 package io.metastore.api;
 
 import io.metastore.api.host.TaskErrors;
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /** Threads of the recipes, and their clean-up after an interrupt. */
@@ -53,6 +58,20 @@ final class Background {
       chosen.start();
       return chosen;
     };
+  }
+
+  /** Waits for the end of a clean-up, for a limited time. Keeps the thread's interrupt. */
+  static void await(CompletableFuture<Void> cleanUp, Duration limit) {
+    despiteInterrupt(
+        () -> {
+          try {
+            cleanUp.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          } catch (ExecutionException | TimeoutException e) {
+            // The caller goes on without it.
+          }
+        });
   }
 
   /** Runs a clean-up that calls the store, also on an interrupted thread. Keeps the interrupt. */

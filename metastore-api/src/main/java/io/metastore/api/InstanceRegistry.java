@@ -1,5 +1,6 @@
 package io.metastore.api;
 
+import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.host.CheckReturnValue;
 import io.metastore.api.host.TaskErrors;
@@ -124,6 +125,8 @@ public final class InstanceRegistry {
 
   /** Registration of one instance. Thread-safe. */
   public static final class Registration implements AutoCloseable {
+    private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
+
     private record Entry(Lease lease, Tenure tenure) {}
 
     private final Metastore store;
@@ -199,7 +202,7 @@ public final class InstanceRegistry {
       boolean reported = false;
       while (backoff.pause()) {
         try {
-          entry = enter(store, put, ttl, furtherKeys);
+          entry = enter(store, put, ttl, furtherKeys.andThen(lease -> requireOpen()));
           if (former != null) {
             // Afterwards: the key may still be on the former lease, and would vanish for a moment.
             former.lease().close();
@@ -221,6 +224,13 @@ public final class InstanceRegistry {
       return false;
     }
 
+    /** The program's callback may have consumed the interrupt of a close. */
+    private void requireOpen() {
+      if (closed) {
+        throw MetastoreException.of(ErrorCode.STOPPED);
+      }
+    }
+
     /** Returns the key of the instance. */
     public Bytes key() {
       return put.key();
@@ -234,13 +244,22 @@ public final class InstanceRegistry {
 
     /**
      * Removes the instance. If the store cannot be reached, the removal is repeated in the
-     * background. Closing twice is harmless.
+     * background. A running call of {@code furtherKeys} is interrupted, and awaited for up to five
+     * seconds unless it is the caller. Closing twice is harmless.
      */
     @Override
     public void close() {
       closed = true;
-      thread.interrupt();
-      stopped.join();
+      if (!Thread.currentThread().equals(thread)) {
+        thread.interrupt();
+        Background.await(stopped, CLOSE_MAX);
+      }
+      leave();
+      // A thread that still runs may be about to set another entry.
+      var unused = stopped.thenRun(this::leave);
+    }
+
+    private void leave() {
       Entry last = entry;
       if (last != null) {
         last.tenure().release();

@@ -11,9 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
@@ -121,21 +118,10 @@ final class RecipeSession implements RecipeSlot.Content {
     List<CompletableFuture<Void>> leaving = new ArrayList<>(waiters.values());
     waiters.keySet().forEach(Contender::wake);
     views.endAll();
-    await(spares.closeAll(), SPARES_DELAY_MAX);
-    await(CompletableFuture.allOf(leaving.toArray(CompletableFuture<?>[]::new)), WAITERS_DELAY_MAX);
+    // If the store does not answer, what is left ends with the TTL of its lease.
+    Background.await(spares.closeAll(), SPARES_DELAY_MAX);
+    Background.await(
+        CompletableFuture.allOf(leaving.toArray(CompletableFuture<?>[]::new)), WAITERS_DELAY_MAX);
     Background.despiteInterrupt(() -> ending.forEach(Candidature::awaitEnd));
-  }
-
-  private static void await(CompletableFuture<Void> cleanUp, Duration limit) {
-    Background.despiteInterrupt(
-        () -> {
-          try {
-            cleanUp.get(limit.toNanos(), TimeUnit.NANOSECONDS);
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          } catch (ExecutionException | TimeoutException e) {
-            // The store does not answer. What is left ends with the TTL of its lease.
-          }
-        });
   }
 }

@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 final class LeaderPoll implements Administration.Listening {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderPoll.class);
   private static final Duration INTERVAL = Duration.ofMillis(200);
+  private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
   private static final LeaderChange NONE = new LeaderChange(0, 0, false);
 
   private final BlockingCalls calls;
@@ -78,6 +79,10 @@ final class LeaderPoll implements Administration.Listening {
   @Override
   public void close() {
     closed.complete(null);
-    own.close();
+    own.cancel();
+    // With a limit: the listener may be in System.exit, which waits for the hook that calls this.
+    if (!own.awaitEnd(CLOSE_MAX)) {
+      LOG.warn("listener for leadership still runs after its close, it is not called again");
+    }
   }
 }

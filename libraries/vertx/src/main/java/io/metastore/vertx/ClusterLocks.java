@@ -9,6 +9,9 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The locks that one node holds or waits for. Each has a lease of its own. Thread-safe. */
 final class ClusterLocks implements AutoCloseable {
@@ -16,6 +19,9 @@ final class ClusterLocks implements AutoCloseable {
 
   /** Joining the queue takes up to two writes, which would use up a shorter wait by themselves. */
   private static final long WAIT_MIN_MILLIS = 250;
+
+  /** Time in which work that still runs can end. Vert.x cannot tell it of the loss of its lock. */
+  private static final Duration RELEASE_MAX = Duration.ofSeconds(3);
 
   private final Metastore store;
   private final Duration ttl;
@@ -52,6 +58,7 @@ final class ClusterLocks implements AutoCloseable {
       Holder holder = new Holder(held);
       holders.add(holder);
       if (closed) {
+        holder.released.countDown();
         held.close();
         throw StoreCalls.notJoined();
       }
@@ -61,17 +68,30 @@ final class ClusterLocks implements AutoCloseable {
     }
   }
 
-  /** Ends all waits, and begins to release all locks. */
+  /** Ends all waits. Gives the holders some seconds, and then begins to release their locks. */
   @Override
   public void close() {
     closed = true;
     waiting.forEach(Thread::interrupt);
-    holders.forEach(Holder::release);
+    long deadline = System.nanoTime() + RELEASE_MAX.toNanos();
+    for (Holder holder : holders) {
+      if (!holder.awaitRelease(deadline)) {
+        LOG.log(
+            Level.WARNING,
+            "Vert.x closes and releases the lock {0}, although its holder has not; work that still"
+                + " runs is not protected",
+            holder.held.key());
+        holder.release();
+      }
+    }
   }
 
   /** A lock that this node has acquired. */
   private final class Holder implements Lock {
     private final Held held;
+    private final AtomicBoolean releasing = new AtomicBoolean();
+    // Open when the release is among the calls that the node awaits before it leaves.
+    private final CountDownLatch released = new CountDownLatch(1);
 
     Holder(Held held) {
       this.held = held;
@@ -79,8 +99,20 @@ final class ClusterLocks implements AutoCloseable {
 
     @Override
     public void release() {
-      if (holders.remove(this)) {
+      if (releasing.compareAndSet(false, true)) {
         calls.start(this::close, this::report);
+        holders.remove(this);
+        released.countDown();
+      }
+    }
+
+    /** Returns false if the program still has the lock at the deadline. */
+    private boolean awaitRelease(long deadline) {
+      try {
+        return released.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return false;
       }
     }
 

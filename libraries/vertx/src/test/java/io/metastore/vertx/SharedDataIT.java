@@ -22,6 +22,7 @@ import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Counter;
+import io.vertx.core.shareddata.Lock;
 import io.vertx.core.shareddata.SharedData;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -66,6 +68,27 @@ final class SharedDataIT {
           await(Future.future(done -> node.manager().getRegistrations(name, done)));
       assertEquals(1, consumers.size(), name);
     }
+  }
+
+  @Test
+  void nodeThatClosesLeavesTheHolderOfALockTimeToEnd(Metastore store) {
+    Node closing = nodes.start(store);
+    Node other = nodes.start(store);
+    Lock held = await(closing.vertx().sharedData().getLock("job"));
+    Future<Long> taken =
+        other
+            .vertx()
+            .sharedData()
+            .getLockWithTimeout("job", TestNodes.LONG.toMillis())
+            .andThen(next -> next.result().release())
+            .map(next -> System.nanoTime());
+
+    long began = System.nanoTime();
+    await(closing.vertx().close());
+
+    long waited = await(taken) - began;
+    assertTrue(waited >= TimeUnit.SECONDS.toNanos(3), () -> "taken after " + waited + " ns");
+    held.release();
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.metastore.app;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.Status;
 import io.metastore.testkit.network.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,13 +56,18 @@ final class PluginModulesIT {
         ClassLoader own = getClass().getClassLoader();
         System.out.println("own protobuf " + (message.getSuperclass().getClassLoader() == own));
         System.out.println("own logging " + (org.slf4j.Logger.class.getClassLoader() == own));
+        System.out.println("of the server " + io.grpc.Status.OK.getCode());
         org.slf4j.LoggerFactory.getLogger("plugin").warn("a line of the plug-in");
         """
             .formatted(FreePorts.next());
     String requires =
         "requires java.sql; requires com.zaxxer.hikari; requires org.slf4j;"
-            + " requires mysql.connector.j;";
+            + " requires mysql.connector.j; requires io.grpc; uses com.mysql.cj.log.Log;";
+    // Only for the compiler: the plug-in relies on the server's copy.
+    Path grpc = Path.of(Status.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    Files.copy(grpc, plugin.resolve("grpc.jar"));
     new PluginJar(folder).engine(plugin.resolve("sql.jar"), "sql", "tables", requires, constructor);
+    Files.delete(plugin.resolve("grpc.jar"));
 
     Command engines =
         Command.run(folder, Map.of(), Command.metastore("engines", "--plugins-dir=plugins"));
@@ -69,7 +75,11 @@ final class PluginModulesIT {
     assertEquals(0, engines.exitCode(), engines::toString);
     for (String line :
         List.of(
-            "tables .* ok", "refused by com.mysql.*", "own protobuf true", "own logging false")) {
+            "tables .* ok",
+            "refused by com.mysql.*",
+            "own protobuf true",
+            "own logging false",
+            "of the server OK")) {
       assertTrue(engines.output().lines().anyMatch(one -> one.matches(line)), engines::toString);
     }
     assertTrue(engines.errors().contains("a line of the plug-in"), engines::toString);

@@ -24,26 +24,55 @@ final class PluginLoader extends URLClassLoader {
   private static final Set<String> LOGGING =
       Set.of("org.slf4j", "org.slf4j.event", "org.slf4j.helpers", "org.slf4j.spi");
 
+  static {
+    registerAsParallelCapable();
+  }
+
   private final List<ModuleReference> jars;
-  private final ClassLoader server;
-  private final Set<String> ownPackages;
 
   PluginLoader(List<ModuleReference> jars, ClassLoader server) {
-    // Not the server's loader: a library would find the services of the server's copy of itself.
-    super(jars.stream().map(PluginLoader::url).toArray(URL[]::new), getPlatformClassLoader());
+    super(
+        jars.stream().map(PluginLoader::url).toArray(URL[]::new),
+        new ServerClasses(server, ownPackages(jars)));
     this.jars = jars;
-    this.server = server;
+  }
+
+  /** Parent that has the server's classes, except those in the plug-in's own packages. */
+  private static final class ServerClasses extends ClassLoader {
+    private final ClassLoader server;
+    private final Set<String> hidden;
+
+    ServerClasses(ClassLoader server, Set<String> hidden) {
+      // Not the server's loader: a library would find the services of the server's copy of itself.
+      super(getPlatformClassLoader());
+      this.server = server;
+      this.hidden = hidden;
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+      if (hidden.contains(packageOf(name))) {
+        throw new ClassNotFoundException(name);
+      }
+      return server.loadClass(name);
+    }
+  }
+
+  static String packageOf(String className) {
+    return className.substring(0, Math.max(0, className.lastIndexOf('.')));
+  }
+
+  private static Set<String> ownPackages(List<ModuleReference> jars) {
     Set<String> ofJdk =
         ModuleLayer.boot().modules().stream()
             .filter(module -> Stream.of("java.", "jdk.").anyMatch(module.getName()::startsWith))
             .flatMap(module -> module.getPackages().stream())
             .collect(Collectors.toSet());
-    ownPackages =
-        jars.stream()
-            .flatMap(jar -> jar.descriptor().packages().stream())
-            .filter(name -> !ofJdk.contains(name) && !LOGGING.contains(name))
-            .filter(name -> !(name + ".").startsWith("io.metastore.api."))
-            .collect(Collectors.toUnmodifiableSet());
+    return jars.stream()
+        .flatMap(jar -> jar.descriptor().packages().stream())
+        .filter(name -> !ofJdk.contains(name) && !LOGGING.contains(name))
+        .filter(name -> !(name + ".").startsWith("io.metastore.api."))
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   private static URL url(ModuleReference jar) {
@@ -51,24 +80,6 @@ final class PluginLoader extends URLClassLoader {
       return jar.location().orElseThrow().toURL();
     } catch (MalformedURLException e) {
       throw new UncheckedIOException(e);
-    }
-  }
-
-  @Override
-  protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    if (!ownPackages.contains(name.substring(0, Math.max(0, name.lastIndexOf('.'))))) {
-      return server.loadClass(name);
-    }
-    try {
-      Class<?> loaded = findLoadedClass(name);
-      return loaded == null ? findClass(name) : loaded;
-    } catch (LinkageError e) {
-      // Another thread may have defined it meanwhile.
-      Class<?> loaded = findLoadedClass(name);
-      if (loaded == null) {
-        throw e;
-      }
-      return loaded;
     }
   }
 

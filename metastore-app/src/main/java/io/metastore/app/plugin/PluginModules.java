@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
-import org.slf4j.Logger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Loaded jars of one plug-in. They share the API and the logging with the server, so the plug-in's
@@ -68,28 +69,32 @@ record PluginModules(List<ModuleDescriptor> descriptors, ModuleLayer layer, Clas
   }
 
   private static ModuleLayer withUnnamedModule(List<ModuleReference> jars, PluginLoader loader) {
-    List<String> plain =
-        jars.stream()
-            .map(ModuleReference::descriptor)
-            .filter(ModuleDescriptor::isAutomatic)
-            .map(ModuleDescriptor::name)
-            .toList();
-    Configuration modules =
-        resolve(
-            jars.stream().map(jar -> jar.descriptor().isAutomatic() ? empty(jar) : jar).toList());
+    // The server's automatic modules too: whoever requires one of them would read them all.
+    Map<String, ModuleDescriptor> plain = new TreeMap<>();
+    parent().modules().forEach(module -> plain.put(module.getName(), module.getDescriptor()));
+    jars.forEach(jar -> plain.put(jar.descriptor().name(), jar.descriptor()));
+    plain.values().removeIf(module -> !module.isAutomatic());
+    List<ModuleReference> named =
+        jars.stream().filter(jar -> !jar.descriptor().isAutomatic()).toList();
+    Set<String> services = servicePackages(named);
+    Stream<ModuleReference> standIns = plain.values().stream().map(jar -> standIn(jar, services));
     ModuleLayer.Controller controller =
-        ModuleLayer.defineModules(modules, List.of(parent()), name -> loader);
+        ModuleLayer.defineModules(
+            resolve(Stream.concat(named.stream(), standIns).toList()),
+            List.of(parent()),
+            // In the plug-in's loader, a stand-in would take its packages from the unnamed module.
+            name -> plain.containsKey(name) ? new ClassLoader() {} : loader);
     Module unnamed = loader.getUnnamedModule();
     for (Module module : controller.layer().modules()) {
-      // Old versions of SLF4J are required under another name.
-      controller.addReads(module, unnamed).addReads(module, Logger.class.getModule());
+      controller.addReads(module, unnamed);
+      parent().modules().forEach(ofServer -> controller.addReads(module, ofServer));
       for (ModuleDescriptor.Exports exported : module.getDescriptor().exports()) {
-        if (!Collections.disjoint(exported.targets(), plain)) {
+        if (!Collections.disjoint(exported.targets(), plain.keySet())) {
           controller.addExports(module, exported.source(), unnamed);
         }
       }
       for (ModuleDescriptor.Opens opened : module.getDescriptor().opens()) {
-        if (!Collections.disjoint(opened.targets(), plain)) {
+        if (!Collections.disjoint(opened.targets(), plain.keySet())) {
           controller.addOpens(module, opened.source(), unnamed);
         }
       }
@@ -97,12 +102,30 @@ record PluginModules(List<ModuleDescriptor> descriptors, ModuleLayer layer, Clas
     return controller.layer();
   }
 
-  /** Returns a module with the jar's name and no contents, for the modules that require it. */
-  private static ModuleReference empty(ModuleReference jar) {
-    return new ModuleReference(ModuleDescriptor.newModule(jar.descriptor().name()).build(), null) {
+  /** Returns the packages of the services that these modules use or provide. */
+  private static Set<String> servicePackages(List<ModuleReference> modules) {
+    return modules.stream()
+        .map(ModuleReference::descriptor)
+        .flatMap(
+            module ->
+                Stream.concat(
+                    module.uses().stream(),
+                    module.provides().stream().map(ModuleDescriptor.Provides::service)))
+        .map(PluginLoader::packageOf)
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Returns a module with a jar's name and no classes, for the modules that require the jar. Java
+   * demands that it exports the packages of their services.
+   */
+  private static ModuleReference standIn(ModuleDescriptor jar, Set<String> services) {
+    ModuleDescriptor.Builder module = ModuleDescriptor.newModule(jar.name());
+    jar.packages().stream().filter(services::contains).forEach(module::exports);
+    return new ModuleReference(module.build(), null) {
       @Override
       public ModuleReader open() {
-        throw new IllegalStateException("the class loader reads " + jar.location() + " itself");
+        throw new IllegalStateException("the class loader reads " + jar.name() + " itself");
       }
     };
   }

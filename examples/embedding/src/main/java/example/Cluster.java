@@ -44,7 +44,7 @@ public final class Cluster {
       admin.saveSnapshot(snapshot);
     }
 
-    EmbeddedSetup copy = Metastore.embedded(folder.resolve("copy"));
+    EmbeddedSetup copy = Metastore.embedded(folder.resolve("copy")).keepingAllHistory();
     copy.restoreSnapshot(snapshot, 0);
     try (Metastore restored = copy.open()) {
       System.out.println("users " + restored.admin().access().users());

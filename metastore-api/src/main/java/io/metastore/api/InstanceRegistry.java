@@ -2,6 +2,7 @@ package io.metastore.api;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.RefusedException;
 import io.metastore.api.host.CheckReturnValue;
 import io.metastore.api.host.TaskErrors;
 import java.time.Duration;
@@ -227,7 +228,7 @@ public final class InstanceRegistry {
     /** The program's callback may have consumed the interrupt of a close. */
     private void requireOpen() {
       if (closed) {
-        throw MetastoreException.of(ErrorCode.STOPPED);
+        throw new RefusedException(ErrorCode.STOPPED, "the registration is closed");
       }
     }
 

@@ -49,6 +49,7 @@ public final class DiskHandover {
   private final String name;
   private final HandoverMember member;
   private final Duration voteSyncMax;
+  private final Duration lastResortSyncMax;
 
   // Written by the guard's task.
   private volatile HandoverPause pause;
@@ -58,6 +59,7 @@ public final class DiskHandover {
 
   // Used by the guard's task only.
   private long askAgainNanos;
+  private long warnedTerm;
 
   /** Creates both sides of a member's handovers. */
   public DiskHandover(String name, Duration electionTimeout, HandoverMember member) {
@@ -65,6 +67,8 @@ public final class DiskHandover {
     this.member = member;
     // A vote takes two syncs and a round trip, and counts only within an election timeout.
     voteSyncMax = electionTimeout.dividedBy(3);
+    // Without a margin, for a leader that will never write again.
+    lastResortSyncMax = electionTimeout.dividedBy(2);
     askAgainNanos = member.nanoTime();
     pause = HandoverPause.none(askAgainNanos);
   }
@@ -82,9 +86,12 @@ public final class DiskHandover {
       // If only the store stalls, a voter's log need not be faster than this one.
       int looks =
           disks.logStalls() && !hopeless ? Math.min(disks.logLooks().inARow(), STALL_LOOKS_MAX) : 0;
-      Set<Long> successors = successors(question(looks, looks, true), voteSyncMax, hopeless);
+      Duration probeMax = hopeless ? lastResortSyncMax : voteSyncMax;
+      Set<Long> successors = successors(question(looks, looks, true), probeMax, hopeless);
       if (!successors.isEmpty()) {
         member.transfer(successors, limit);
+      } else if (hopeless) {
+        warnOfStaying();
       }
     } else if (slowSpan.isPresent()
         && !isPaused()
@@ -108,6 +115,19 @@ public final class DiskHandover {
     }
   }
 
+  private void warnOfStaying() {
+    long term = member.status().term();
+    if (term != warnedTerm) {
+      warnedTerm = term;
+      LogLine.warn(LOG)
+          .addKeyValue("name", name)
+          .addKeyValue("term", term)
+          .log(
+              "this leader's disk stalls, but it stays, because too few other voters are up with a"
+                  + " working disk to elect a successor");
+    }
+  }
+
   /** Keeps the leadership despite a slow disk during work that would move with the leadership. */
   public void tolerateSlownessWhile(BooleanSupplier working) {
     slownessTolerated = working;
@@ -120,7 +140,7 @@ public final class DiskHandover {
 
   /** Returns the voters that can be elected in the place of this leader, whose store is damaged. */
   Set<Long> successors() throws InterruptedException {
-    return successors(question(0, 0, true), voteSyncMax, false);
+    return successors(question(0, 0, true), lastResortSyncMax, false);
   }
 
   /** Returns the best of the voters that can be elected; none if the quorum needs a slower disk. */

@@ -65,8 +65,9 @@ final class DiskHandoverTest {
       return List.of(begun);
     }
     List<List<State>> all = new ArrayList<>();
-    for (int state = firstState; state < State.values().length; state++) {
-      List<State> longer = Stream.concat(begun.stream(), Stream.of(State.values()[state])).toList();
+    List<State> states = List.of(State.values());
+    for (int state = firstState; state < states.size(); state++) {
+      List<State> longer = Stream.concat(begun.stream(), Stream.of(states.get(state))).toList();
       all.addAll(mixes(longer, followers - 1, state));
     }
     return all;
@@ -86,7 +87,7 @@ final class DiskHandoverTest {
         }
       }
     }
-    assertEquals(15_300, mixes);
+    assertEquals(19_380, mixes);
   }
 
   private static void assertShort(List<State> mix, Transfer transfer) {
@@ -111,7 +112,7 @@ final class DiskHandoverTest {
 
   private static void assertNotMissed(List<State> mix, List<Transfer> transfers) {
     State leader = mix.getFirst();
-    Predicate<State> fast = voter -> commitsInTime(voter) && voter != SLOW;
+    Predicate<State> fast = voter -> commitsInTime(voter) && voter.syncMillis < SLOW.syncMillis;
     boolean stalls = leader != SLOW && leader != HEALTHY;
     long dueMillis = Long.MAX_VALUE;
     if (leader == SLOW && mix.contains(HEALTHY) && isMajority(mix, fast.and(v -> v != OLD))) {
@@ -121,7 +122,8 @@ final class DiskHandoverTest {
     } else if ((leader == DEAD_DISK || leader == STORE_STALLED)
         && mix.stream().skip(1).anyMatch(DiskHandoverTest::acceptsLeadership)
         && isMajority(mix, DiskHandoverTest::votesInTime)) {
-      dueMillis = HOPELESS_MILLIS + 3000;
+      // The round of probes that is under way, and one with the longer limit.
+      dueMillis = HOPELESS_MILLIS + 4000;
     }
     long at = transfers.isEmpty() ? Long.MAX_VALUE : transfers.getFirst().atMillis();
     assertTrue(at <= dueMillis, mix + " " + transfers + " due at " + dueMillis);

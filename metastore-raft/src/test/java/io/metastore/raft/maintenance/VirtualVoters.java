@@ -31,6 +31,8 @@ final class VirtualVoters {
     HEALTHY(2),
     /** Each look finds a slow write, but votes are in time. */
     SLOW(150),
+    /** Votes are just in time. */
+    BARELY_IN_TIME(450),
     /** Too slow for a vote, but the member has written nothing and so has noticed nothing. */
     VERY_SLOW_IDLE(700),
     /** Each sync takes longer than the election timeout. */

@@ -10,6 +10,7 @@ import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.metrics.LoginMetrics;
@@ -38,9 +39,9 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>A user's limit refuses only addresses at which this user has failed recently. So each
- *       further address gives a guesser one more try.
- *   <li>A wrong password that is repeated is no guess, but a client with an old password. It has a
- *       limit of its own, and counts for nothing else.
+ *       further address gives a guesser one more try, up to ten times the limit.
+ *   <li>A wrong password that is repeated is no guess, but a client with an old password. It fails
+ *       without a new check, has a limit of its own, and counts for nothing else.
  *   <li>Once a user has logged in from an address, the pair of both has a limit of its own, and
  *       those of the user and the address do not apply to it.
  * </ul>
@@ -56,6 +57,7 @@ public final class LoginLimits {
   private static final Duration WINDOW = Duration.ofMinutes(1);
   private static final Duration PAIR_KNOWN = Duration.ofDays(1);
   private static final Duration FAILURE_KNOWN = Duration.ofMinutes(10);
+  private static final int FIRST_TRIES_PER_FAILURE = 10;
   private static final int ENTRIES_MAX = 100_000;
   private static final int NAME_LENGTH_MAX = 64;
 
@@ -74,8 +76,9 @@ public final class LoginLimits {
   // Each failure moves the time of its subjects ahead by the same share of the window.
   // A time that lies a whole window ahead is at the limit; one in the past means no failures.
   private final LoadingCache<Subject, AtomicLong> failures;
-  // Pairs of a user and an address, and wrong passwords of a user.
-  private final Cache<Subject, Boolean> failedRecently;
+  // Pairs of a user and an address, and wrong passwords of a user, with the user's hash of that
+  // time.
+  private final Cache<Subject, ByteString> failedRecently;
   private final Cache<Subject, Boolean> knownPairs =
       CacheBuilder.newBuilder().maximumSize(ENTRIES_MAX).expireAfterAccess(PAIR_KNOWN).build();
   private final Cache<String, Boolean> warned =
@@ -84,10 +87,19 @@ public final class LoginLimits {
   /**
    * Something whose failures are counted.
    *
+   * @param kind keeps a user's name from passing for another kind of subject
    * @param name for the log
-   * @param password digest of a password; 0 for the other subjects
+   * @param password digest of a password; 0 for the other kinds
    */
-  private record Subject(String name, long password) {}
+  private record Subject(Kind kind, String name, long password) {}
+
+  private enum Kind {
+    USER,
+    FIRST_TRIES,
+    ADDRESS,
+    PAIR,
+    PASSWORD
+  }
 
   /**
    * Creates the limits.
@@ -127,37 +139,40 @@ public final class LoginLimits {
   /** Login under way. */
   public final class Login {
     private final Subject user;
+    private final Subject firstTries;
     private final Subject address;
     private final Subject pair;
     private final Subject password;
 
     private Login(String name, String given, InetAddress client) {
-      user = new Subject("user " + shortened(name), 0);
-      address = new Subject("address " + network(client), 0);
-      pair = new Subject(user.name() + " at " + address.name(), 0);
+      user = new Subject(Kind.USER, "user " + shortened(name), 0);
+      firstTries = new Subject(Kind.FIRST_TRIES, user.name() + " at new addresses", 0);
+      address = new Subject(Kind.ADDRESS, "address " + network(client), 0);
+      pair = new Subject(Kind.PAIR, user.name() + " at " + address.name(), 0);
       long digest = digests.get().hashUnencodedChars(given).asLong();
-      password = new Subject("a wrong password of " + user.name(), digest);
+      password = new Subject(Kind.PASSWORD, "a wrong password of " + user.name(), digest);
     }
 
     /**
      * Runs a check of the name and password on this thread, and counts a failure.
      *
+     * @param hash the user's stored hash, against which the check compares
      * @return the result of the check
      * @throws MetastoreException with {@code REQUEST_TOO_MANY_REQUESTS} after too many failures
      */
-    public boolean verify(BooleanSupplier check) {
+    public boolean verify(byte[] hash, BooleanSupplier check) {
       requireBelowLimit();
-      boolean right = check.getAsBoolean();
+      ByteString stored = ByteString.copyFrom(hash);
+      boolean right = !isRepeated(stored) && check.getAsBoolean();
       counting.lock();
       try {
         requireBelowLimit();
         if (right) {
           knownPairs.put(pair, true);
           // It may have been wrong before the user's password was changed to it.
-          failedRecently.invalidate(password);
           failures.invalidate(password);
         } else {
-          countFailure();
+          countFailure(stored);
         }
         return right;
       } finally {
@@ -165,14 +180,23 @@ public final class LoginLimits {
       }
     }
 
-    private void countFailure() {
+    private boolean isRepeated(ByteString hash) {
+      return hash.equals(failedRecently.getIfPresent(password));
+    }
+
+    private void countFailure(ByteString hash) {
       metrics.failed();
-      if (!hasFailed(password)) {
-        (isKnown() ? List.of(pair) : List.of(user, address)).forEach(LoginLimits.this::count);
-        failedRecently.put(pair, true);
+      if (!isRepeated(hash)) {
+        if (isKnown()) {
+          count(pair);
+        } else {
+          (hasFailed(pair) ? List.of(user, address) : List.of(user, address, firstTries))
+              .forEach(LoginLimits.this::count);
+        }
+        failedRecently.put(pair, hash);
       }
       count(password);
-      failedRecently.put(password, true);
+      failedRecently.put(password, hash);
     }
 
     private boolean isKnown() {
@@ -186,9 +210,7 @@ public final class LoginLimits {
         return;
       }
       requireRoom(address);
-      if (hasFailed(pair)) {
-        requireRoom(user);
-      }
+      requireRoom(hasFailed(pair) ? user : firstTries);
     }
   }
 
@@ -214,12 +236,18 @@ public final class LoginLimits {
     failures
         .getUnchecked(subject)
         .updateAndGet(
-            time -> now + Math.min(Math.max(time - now, 0) + failureNanos, WINDOW.toNanos()));
+            time -> now + Math.min(Math.max(time - now, 0) + nanosOf(subject), WINDOW.toNanos()));
+  }
+
+  private long nanosOf(Subject subject) {
+    return subject.kind() == Kind.FIRST_TRIES
+        ? failureNanos / FIRST_TRIES_PER_FAILURE
+        : failureNanos;
   }
 
   private void requireRoom(Subject subject) {
     AtomicLong time = failures.getIfPresent(subject);
-    if (time != null && time.get() - nanoTime.getAsLong() > WINDOW.toNanos() - failureNanos) {
+    if (time != null && time.get() - nanoTime.getAsLong() > WINDOW.toNanos() - nanosOf(subject)) {
       throw refusal(subject.name());
     }
   }

@@ -41,7 +41,7 @@ public record Logins(AuthStore auth, Tokens tokens, Passwords passwords, LoginLi
     Predicate<byte[]> matches =
         hash -> {
           requireWanted.run();
-          return login.verify(() -> passwords.matchesNow(request.getPassword(), hash));
+          return login.verify(hash, () -> passwords.matchesNow(request.getPassword(), hash));
         };
     return login(request.getName(), matches, timeout, 1)
         .thenApply(

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 final class LoginLimitsTest {
   private static final int MAX = 6;
 
+  private byte[] hash = {1};
   private int guesses;
   private long now = Long.MAX_VALUE - 1; // such a clock may overflow at any time
   private final LoginLimits limits =
@@ -34,7 +35,7 @@ final class LoginLimitsTest {
   }
 
   private void fail(String user, String address) throws Exception {
-    assertFalse(begin(user, address).verify(() -> false));
+    assertFalse(begin(user, address).verify(hash, () -> false));
   }
 
   private void refused(String user, String address) {
@@ -45,7 +46,7 @@ final class LoginLimitsTest {
   /** Returns true if the password is checked. */
   private boolean tries(String password, String address, boolean right) throws Exception {
     try {
-      return limits.begin("app", password, address(address)).verify(() -> right) == right;
+      return limits.begin("app", password, address(address)).verify(hash, () -> right) == right;
     } catch (MetastoreException e) {
       assertEquals(ErrorCode.REQUEST_TOO_MANY_REQUESTS, e.code());
       return false;
@@ -100,6 +101,7 @@ final class LoginLimitsTest {
       assertTrue(tries("next", "10.0.0.1", false));
     }
     now += Duration.ofMinutes(1).toNanos() / MAX;
+    hash = new byte[] {2};
 
     for (int i = 0; i < 2 * MAX; i++) {
       assertTrue(tries("next", "10.0.0." + i, true));
@@ -107,9 +109,41 @@ final class LoginLimitsTest {
   }
 
   @Test
+  void repeatedWrongPasswordCostsNoCheck() throws Exception {
+    assertTrue(tries("old", "10.0.0.1", false));
+
+    LoginLimits.Login again = limits.begin("app", "old", address("10.0.0.2"));
+
+    assertFalse(again.verify(hash, () -> true));
+  }
+
+  @Test
+  void guessesFromEverMoreAddressesHaveALimitToo() throws Exception {
+    assertTrue(tries("right", "10.1.0.1", true));
+    int checked = 0;
+    for (int i = 0; i < 200; i++) {
+      checked += tries("guess " + i, "10.0.0." + i, false) ? 1 : 0;
+    }
+
+    assertEquals(10 * MAX, checked);
+    assertTrue(tries("right", "10.1.0.1", true));
+  }
+
+  @Test
+  void nameOfAUserCannotPassForAPair() throws Exception {
+    assertTrue(tries("right", "10.0.0.1", true));
+    for (int i = 0; i < MAX; i++) {
+      fail("app at address 10.0.0.1", "10.0.0.2");
+    }
+
+    assertTrue(tries("right", "10.0.0.1", true));
+  }
+
+  @Test
   void onePasswordForManyUsersCountsAsGuesses() throws Exception {
     for (int i = 0; i < MAX; i++) {
-      assertFalse(limits.begin("user" + i, "123456", address("10.0.0.1")).verify(() -> false));
+      assertFalse(
+          limits.begin("user" + i, "123456", address("10.0.0.1")).verify(hash, () -> false));
     }
     refused("other", "10.0.0.1");
   }
@@ -126,14 +160,14 @@ final class LoginLimitsTest {
   @Test
   void rightPasswordsAndOtherFailuresDoNotCount() throws Exception {
     for (int i = 0; i < 2 * MAX; i++) {
-      assertTrue(begin("root", "10.0.0.1").verify(() -> true));
+      assertTrue(begin("root", "10.0.0.1").verify(hash, () -> true));
       var unused = begin("alice", "10.0.0.1");
     }
   }
 
   @Test
   void usersCannotBeLockedOutWhereTheyHaveLoggedIn() throws Exception {
-    assertTrue(begin("root", "10.0.0.1").verify(() -> true));
+    assertTrue(begin("root", "10.0.0.1").verify(hash, () -> true));
     for (int i = 0; i < MAX; i++) {
       fail("root", "10.0.0.2");
     }
@@ -154,7 +188,7 @@ final class LoginLimitsTest {
     }
     BooleanSupplier overtaken =
         () -> {
-          others.forEach(other -> assertFalse(other.verify(() -> false)));
+          others.forEach(other -> assertFalse(other.verify(hash, () -> false)));
           return true;
         };
     BooleanSupplier forbidden =
@@ -162,15 +196,15 @@ final class LoginLimitsTest {
           throw new AssertionError("the password is checked");
         };
 
-    assertThrows(MetastoreException.class, () -> running.verify(overtaken));
-    assertThrows(MetastoreException.class, () -> waiting.verify(forbidden));
+    assertThrows(MetastoreException.class, () -> running.verify(hash, overtaken));
+    assertThrows(MetastoreException.class, () -> waiting.verify(hash, forbidden));
   }
 
   @Test
   void zeroMeansNoLimit() throws Exception {
     LoginLimits none = new LoginLimits(0, () -> now, new LoginMetrics(new PrometheusRegistry()));
     for (int i = 0; i < 1000; i++) {
-      assertFalse(none.begin("root", "guess", address("10.0.0.1")).verify(() -> false));
+      assertFalse(none.begin("root", "guess", address("10.0.0.1")).verify(hash, () -> false));
     }
   }
 }

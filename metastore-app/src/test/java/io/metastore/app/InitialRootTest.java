@@ -128,7 +128,7 @@ final class InitialRootTest {
 
     StartException refusal = assertThrows(StartException.class, this::start);
 
-    assertTrue(refusal.getMessage().contains(SETTING + "=" + file), refusal::getMessage);
+    assertTrue(refusal.toString().contains(file.toString()), refusal::toString);
     assertFalse(Files.exists(folder.resolve("ours")));
   }
 

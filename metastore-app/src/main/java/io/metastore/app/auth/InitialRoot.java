@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -54,6 +55,7 @@ public final class InitialRoot {
   private final AuthStore auth;
   private final PasswordFile file;
   private final Consumer<AuthCommand> applied;
+  private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
   /**
    * Creates the task without starting it.
@@ -89,6 +91,16 @@ public final class InitialRoot {
 
   /** Runs until the cluster needs no further step. Repeats a step for as long as it fails. */
   public void run(Passwords passwords) throws InterruptedException {
+    takeSteps(passwords);
+    finished.complete(null);
+  }
+
+  /** Returns a future that completes when {@link #run} has found that no step is left. */
+  public CompletableFuture<Void> finished() {
+    return finished.copy();
+  }
+
+  private void takeSteps(Passwords passwords) throws InterruptedException {
     String reported = "";
     while (!auth.state().enabled()) {
       try {

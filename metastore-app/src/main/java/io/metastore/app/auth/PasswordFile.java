@@ -16,18 +16,12 @@ import org.jspecify.annotations.Nullable;
  * it is first needed, and then never again, because it may be a pipe. One thread uses it at a time.
  */
 public final class PasswordFile {
-  private final String setting;
   private final Path path;
   // Null until the file has been read.
   private @Nullable String password;
 
-  /**
-   * Names the file, and does not read it yet.
-   *
-   * @param setting name of the setting as the operator has spelled it, for messages
-   */
-  public PasswordFile(String setting, Path path) {
-    this.setting = setting;
+  /** Names the file, and does not read it yet. */
+  public PasswordFile(Path path) {
     this.path = path;
   }
 
@@ -72,6 +66,6 @@ public final class PasswordFile {
   }
 
   private StartException refusal(String reason) {
-    return new StartException(setting + "=" + path + ": " + reason);
+    return new StartException("initial-root-password-file", path.toString(), reason);
   }
 }

@@ -144,7 +144,7 @@ public final class Server implements AutoCloseable {
         if (config.cluster().forceNew()) {
           audit.add(new AuditLine("ForceNewCluster", AuditLine.Outcome.OK));
         }
-        server.started(config);
+        server.started(config, root.map(InitialRoot::finished).orElseGet(CompletableFuture::allOf));
         return server;
       } catch (StartException | InterruptedException | RuntimeException e) {
         node.close();
@@ -162,9 +162,7 @@ public final class Server implements AutoCloseable {
    * it, so the file may be deleted once the cluster runs.
    */
   private static Optional<PasswordFile> rootPassword(ServerConfig config) throws StartException {
-    String setting = config.spelled("initial-root-password-file");
-    Optional<PasswordFile> file =
-        config.service().auth().rootPasswordFile().map(path -> new PasswordFile(setting, path));
+    Optional<PasswordFile> file = config.service().auth().rootPasswordFile().map(PasswordFile::new);
     if (file.isPresent() && !Node.hasData(config.member().dataDirectory())) {
       String unused = file.get().password();
     }
@@ -182,7 +180,7 @@ public final class Server implements AutoCloseable {
   }
 
   /** Logs the memory budget, that the ports are open, and later that the member is ready. */
-  private void started(ServerConfig config) {
+  private void started(ServerConfig config, CompletableFuture<Void> rootExists) {
     MemoryBudget memory = new MemoryBudget(node.memoryBytes());
     LogLine.info(LOG)
         .addKeyValue("name", name)
@@ -191,7 +189,7 @@ public final class Server implements AutoCloseable {
         .addKeyValue("network-mib", memory.describe(MemoryShare.Area.NETWORK))
         .addKeyValue("engine-mib", memory.sum(MemoryShare.Area.ENGINE) >> 20)
         .log("memory limits");
-    CompletableFuture<Void> ready = node.ready();
+    CompletableFuture<Void> ready = node.ready().thenCompose(current -> rootExists);
     if (!ready.isDone()) {
       log(config, "listening for clients, waiting for the cluster");
     }
@@ -210,10 +208,7 @@ public final class Server implements AutoCloseable {
    * Needs a member that is ready, because an older store may not show that authentication is on.
    */
   private void warnOfWebPages(ServerConfig config) {
-    // With an initial password, InitialRoot warns if authentication stays off.
-    if (config.service().http().admitsEveryPage()
-        && !node.auth().state().enabled()
-        && config.service().auth().rootPasswordFile().isEmpty()) {
+    if (config.service().http().admitsEveryPage() && !node.auth().state().enabled()) {
       LogLine.warn(LOG)
           .addKeyValue("name", name)
           .log(

@@ -20,12 +20,12 @@ final class PasswordFileTest {
   @TempDir private Path folder;
 
   private PasswordFile file(byte[] contents) throws Exception {
-    return new PasswordFile("--file", Files.write(folder.resolve("password"), contents));
+    return new PasswordFile(Files.write(folder.resolve("password"), contents));
   }
 
   private static void assertRefused(PasswordFile file, String reason) {
-    String message = assertThrows(StartException.class, file::password).getMessage();
-    assertTrue(message.startsWith("--file=") && message.contains(reason), message);
+    String message = assertThrows(StartException.class, file::password).toString();
+    assertTrue(message.contains("initial-root-password-file") && message.contains(reason), message);
     assertFalse(message.contains("geheim"), message);
   }
 
@@ -46,8 +46,8 @@ final class PasswordFileTest {
     assertRefused(file("geheim".getBytes(UTF_16LE)), "UTF-8");
     assertRefused(file("geheimä".getBytes(ISO_8859_1)), "UTF-8");
     assertRefused(file("ä".repeat(37).getBytes(UTF_8)), "more than 72 bytes");
-    assertRefused(new PasswordFile("--file", folder.resolve("missing")), "no such file");
-    assertRefused(new PasswordFile("--file", folder), "cannot be read");
+    assertRefused(new PasswordFile(folder.resolve("missing")), "no such file");
+    assertRefused(new PasswordFile(folder), "cannot be read");
   }
 
   @Test

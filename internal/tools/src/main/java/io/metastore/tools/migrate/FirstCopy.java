@@ -1,6 +1,7 @@
 package io.metastore.tools.migrate;
 
 import io.grpc.StatusRuntimeException;
+import io.metastore.api.error.ErrorCode;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.snapshot.SnapshotFile;
 import io.metastore.client.RemoteCluster;
@@ -73,7 +74,7 @@ final class FirstCopy {
                 + " member out of --from");
       }
       if (!continues(header)) {
-        clear(header);
+        clearOrExplain(header);
       }
       SnapshotPieces pieces = new SnapshotPieces(mirror, progress);
       snapshot.contents().copyTo(pieces);
@@ -149,6 +150,20 @@ final class FirstCopy {
         && !state.getCopied()
         && state.getCompactedRevision() == header.getCompactedRevision()
         && state.getPurgedRevision() == header.getPurgedRevision();
+  }
+
+  private void clearOrExplain(BackupHeader header) throws IOException, InterruptedException {
+    try {
+      clear(header);
+    } catch (IOException e) {
+      if (String.valueOf(e.getMessage()).contains(ErrorCode.MIRROR_SOURCE.text())) {
+        throw new MigrationException(
+            e.getMessage()
+                + " without users. Start it without --initial-root-password-file: the migration"
+                + " brings the users of its source");
+      }
+      throw e;
+    }
   }
 
   private void clear(BackupHeader header) throws IOException, InterruptedException {

@@ -43,7 +43,8 @@ public final class PipePath {
 
   /** Returns the stream that a command shall read; empty for a file or a directory. */
   public static Optional<PipePath> input(Path path, StandardStreams streams) throws IOException {
-    if (!path.equals(DASH) && !descriptor(path).equals("0")) {
+    // /dev/stdin may lead to a file, which can be read in any order.
+    if (!path.equals(DASH) && (Files.isRegularFile(path) || !descriptor(path).equals("0"))) {
       return fifo(path, streams);
     }
     if (streams.terminals().contains(0)) {

@@ -3,6 +3,7 @@ package io.metastore.app;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Calls without a user, each of which a cluster with authentication refuses. */
 final class AnonymousCalls {
@@ -25,7 +26,7 @@ final class AnonymousCalls {
 
   /** Returns the HTTP status of a call; 0 if the member does not answer. */
   static int status(int port, String path) {
-    String body = CALLS.get(path);
+    String body = Objects.requireNonNull(CALLS.get(path));
     try {
       String reply =
           TestServer.raw(

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Handovers from a stalled disk while other voters are missing or stall too. */
+@SuppressWarnings("NullAway.Init") // Each test calls start first.
 final class StalledDiskIT {
   @TempDir private Path temp;
   private TestCluster cluster;

@@ -39,6 +39,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -146,7 +147,7 @@ final class SnapshotPipeTest {
   @ParameterizedTest
   @ValueSource(strings = {"checkpoint", "records", "etcd", "stopped etcd", "salvaged"})
   void aStreamIsReadLikeAFile(String kind) throws IOException {
-    byte[] whole = SNAPSHOTS.get(kind);
+    byte[] whole = Objects.requireNonNull(SNAPSHOTS.get(kind));
     Path file = Files.write(temp.resolve("-"), whole);
     assertEquals(
         run(0, NOTHING, "snapshot status " + file), run(0, whole, "snapshot status /dev/stdin"));
@@ -160,7 +161,7 @@ final class SnapshotPipeTest {
   @ParameterizedTest
   @ValueSource(strings = {"checkpoint", "records", "etcd"})
   void aCutStreamIsAnError(String kind) throws IOException {
-    byte[] whole = SNAPSHOTS.get(kind);
+    byte[] whole = Objects.requireNonNull(SNAPSHOTS.get(kind));
     for (int length = 0; length < whole.length; length++) {
       // All places in the header and near the end, and those at which a page or a hash could end.
       if (length < 2048 || length > whole.length - 100 || length % HASH_BYTES == 0) {
@@ -255,7 +256,7 @@ final class SnapshotPipeTest {
   })
   void onlyTheStreamOfASuccessIsAccepted(
       String sent, String format, Status.Code end, boolean damaged, int exitCode) throws Exception {
-    byte[] bytes = SNAPSHOTS.get(sent).clone();
+    byte[] bytes = Objects.requireNonNull(SNAPSHOTS.get(sent)).clone();
     if (damaged) {
       bytes[bytes.length - 1] ^= 1;
     }
@@ -323,7 +324,10 @@ final class SnapshotPipeTest {
   void theAuditLogSaysThatAuthenticationIsOff() throws IOException {
     Path log = temp.resolve("audit.log");
     String flags = " --storage=memory --data-dir=" + temp + "/data --audit-log=" + log;
-    run(0, SNAPSHOTS.get("records"), "snapshot restore - --disable-auth" + flags);
+    run(
+        0,
+        Objects.requireNonNull(SNAPSHOTS.get("records")),
+        "snapshot restore - --disable-auth" + flags);
     Await.until("a line", () -> log.toFile().length() > 0);
     String line = Files.readString(log);
     assertTrue(line.contains("\"file\":\"standard input\",\"auth\":\"disabled\""), line);

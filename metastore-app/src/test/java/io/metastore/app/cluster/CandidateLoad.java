@@ -16,6 +16,7 @@ import io.metastore.testkit.network.LinkFault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -85,7 +86,8 @@ final class CandidateLoad implements AutoCloseable {
     // The candidate's thread writes these.
     long until = from;
     long written;
-    Way way;
+    // Counts only after a write.
+    Way way = Way.RESIGNS;
 
     Term(Election.Leadership leadership) {
       this.leadership = leadership;
@@ -100,7 +102,7 @@ final class CandidateLoad implements AutoCloseable {
     private final Thread driver;
     private volatile boolean done;
     private volatile Metastore store;
-    private volatile CompletableFuture<ElectionCandidate> candidate;
+    private volatile CompletableFuture<ElectionCandidate> candidate = new CompletableFuture<>();
 
     Seat(List<Link> links, Function<List<Link>, Metastore> connect) {
       this.links = links;
@@ -115,10 +117,12 @@ final class CandidateLoad implements AutoCloseable {
       AtomicReference<Term> term = new AtomicReference<>();
       Consumer<Election.Leadership> elected =
           leadership -> {
-            term.set(new Term(leadership));
-            lead(term.get());
+            Term own = new Term(leadership);
+            term.set(own);
+            lead(own);
           };
-      candidate.complete(election.join("", elected, () -> stop(term.get())));
+      candidate.complete(
+          election.join("", elected, () -> stop(Objects.requireNonNull(term.get()))));
     }
 
     /** Records how long the leader is told that it leads. It ends only if the store answers. */
@@ -133,7 +137,7 @@ final class CandidateLoad implements AutoCloseable {
       }
       if (own.written > 0) {
         leaders.add(this);
-        own.way = Way.values()[TURN.getAndIncrement() % Way.values().length];
+        own.way = List.of(Way.values()).get(TURN.getAndIncrement() % Way.values().length);
         ending.add(own);
         endFromInside(own);
       }
@@ -154,7 +158,7 @@ final class CandidateLoad implements AutoCloseable {
     }
 
     private void stop(Term own) {
-      if (own.way != null && own.way.compareTo(Way.CLOSES_STORE) < 0) {
+      if (own.written > 0 && own.way.compareTo(Way.CLOSES_STORE) < 0) {
         LockSupport.parkNanos(LOOK_NANOS);
         // The lease outlives the last look at it by a tenth of the TTL.
         if (fencedWrite(own) == 0 && System.nanoTime() - own.until < ttl.toNanos() / 10) {

@@ -220,7 +220,8 @@ public record MemberRestore(
   }
 
   private Restored run(Filling filling) throws StartException, BackupException {
-    try (RestoredDirectory directory = RestoredDirectory.begin(dataDirectory, logDirectory)) {
+    try (RestoredDirectory directory =
+        RestoredDirectory.begin(dataDirectory, logDirectory.orElse(null))) {
       Filled filled = filling.fill(directory);
       directory.complete(
           found(directory, filled),

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Directory with all files of a node. While it is open no other node can open it, in this process
@@ -110,7 +111,7 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Opens a directory without a start: a linked log keeps its link and its owner. */
   public static DataDirectory open(Path path, Identity expected) throws StartException {
-    return open(path, Optional.empty(), expected, /* claims= */ false);
+    return open(path, null, expected, /* claims= */ false);
   }
 
   /**
@@ -122,11 +123,11 @@ public final class DataDirectory implements AutoCloseable {
    */
   public static DataDirectory open(Path path, RaftLogOptions log, Identity expected)
       throws StartException {
-    return open(path, log.directory(), expected, /* claims= */ true);
+    return open(path, log.directory().orElse(null), expected, /* claims= */ true);
   }
 
   private static DataDirectory open(
-      Path path, Optional<Path> logDirectory, Identity expected, boolean claims)
+      Path path, @Nullable Path logDirectory, Identity expected, boolean claims)
       throws StartException {
     if (Files.exists(path) && !Files.isDirectory(path)) {
       throw refused(path, "is a file, not a directory: name an empty or new directory");
@@ -366,7 +367,7 @@ public final class DataDirectory implements AutoCloseable {
         if (abandoned) {
           MemberFiles.remove(path, created, lock);
         }
-        heir.handOver(place.linked());
+        heir.handOver(place.linked().orElse(null));
       }
     }
   }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,18 +28,20 @@ record DirectoryHeir(
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryHeir.class);
 
   /** Finds the owner of the member's files, or else that of the directory. */
-  static DirectoryHeir of(Path directory, Optional<Path> logDirectory) throws IOException {
+  static DirectoryHeir of(Path directory, @Nullable Path logDirectory) throws IOException {
     Path seen = DirectoryAccess.nearest(directory);
     Path real = seen.toRealPath().resolve(seen.relativize(directory.toAbsolutePath())).normalize();
     List<Path> created = missing(directory);
-    logDirectory.ifPresent(named -> created.addAll(missing(named)));
+    if (logDirectory != null) {
+      created.addAll(missing(logDirectory));
+    }
     Optional<UnixFile> heir =
         user(directory.resolve(DataDirectory.IDENTITY_FILE)).or(() -> user(directory));
     return new DirectoryHeir(directory, real, heir, created, !DataDirectory.holdsMember(directory));
   }
 
   /** As {@link #of}. A new or empty directory of root goes to the owner of the one above. */
-  static DirectoryHeir ofRestore(Path directory, Optional<Path> logDirectory) throws IOException {
+  static DirectoryHeir ofRestore(Path directory, @Nullable Path logDirectory) throws IOException {
     DirectoryHeir found = of(directory, logDirectory);
     boolean exists = Files.exists(directory);
     if (found.heir.isPresent() || (exists && !MemberFiles.isPrepared(directory, logDirectory))) {
@@ -70,9 +73,9 @@ record DirectoryHeir(
   /**
    * Gives the member's files of root to the heir. Does nothing in a process of another user.
    *
-   * @param linked real path that a linked log had when it was created or opened
+   * @param log real path that a linked log had when it was created or opened; null for none
    */
-  void handOver(Optional<Path> linked) throws IOException {
+  void handOver(@Nullable Path log) throws IOException {
     UnixFile user = heir.orElse(null);
     if (user == null) {
       return;
@@ -82,7 +85,6 @@ record DirectoryHeir(
       for (Path entry : MemberFiles.all(real)) {
         given += give(user, entry);
       }
-      Path log = linked.orElse(null);
       // The heir could have pointed an older link to any folder of root.
       if (log != null
           && isInPlace(log)

@@ -10,6 +10,7 @@ import io.metastore.raft.ratis.file.LogFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,7 @@ final class LogPlace implements AutoCloseable {
 
   private final Path data;
   private final Path log;
-  private final Optional<Path> directory;
+  private final @Nullable Path directory;
   // The folder or the link by which the log is reached.
   private volatile Path path;
   // Real path of a linked log, as it was created or found.
@@ -36,9 +37,9 @@ final class LogPlace implements AutoCloseable {
   /**
    * Creates the place of a data directory's log.
    *
-   * @param directory directory that the operator named; empty for none
+   * @param directory directory that the operator named; null for none
    */
-  LogPlace(Path data, Optional<Path> directory) {
+  LogPlace(Path data, @Nullable Path directory) {
     this.data = data;
     this.log = data.resolve(DataDirectory.LOG);
     this.directory = directory;
@@ -61,11 +62,11 @@ final class LogPlace implements AutoCloseable {
    */
   void create(long memberId) throws IOException, StartException {
     FileTrees.delete(log);
-    if (directory.isEmpty()) {
+    if (directory == null) {
       ClosedFolders.create(log);
       return;
     }
-    Path folder = directory.get().resolve(MemberIds.hex(memberId));
+    Path folder = directory.resolve(MemberIds.hex(memberId));
     if (isTaken(folder)) {
       throw refused(
           "already has a log of this member, which belongs to another data directory: " + folder);
@@ -78,14 +79,14 @@ final class LogPlace implements AutoCloseable {
    * in the other directory before: it stays, and the new folder gets a number.
    */
   void createForRestore(long memberId) throws IOException, StartException {
-    if (directory.isEmpty()) {
+    if (directory == null) {
       ClosedFolders.create(log);
       return;
     }
     String name = MemberIds.hex(memberId);
-    Path folder = directory.get().resolve(name);
+    Path folder = directory.resolve(name);
     for (int number = 2; isTaken(folder); number++) {
-      folder = directory.get().resolve(name + "-" + number);
+      folder = directory.resolve(name + "-" + number);
     }
     createLinked(folder);
     LogOwner.record(folder, data);
@@ -101,7 +102,7 @@ final class LogPlace implements AutoCloseable {
   private void createLinked(Path folder) throws IOException, StartException {
     FileTrees.delete(folder);
     try {
-      ClosedFolders.createNamed(directory.orElseThrow());
+      ClosedFolders.createNamed(folder.resolveSibling(""));
       ClosedFolders.create(folder);
     } catch (IOException e) {
       throw refused("cannot be made or written (" + FileErrors.describe(e) + ")");
@@ -121,7 +122,7 @@ final class LogPlace implements AutoCloseable {
    */
   void open(long clusterId, long markedIndex, boolean claims) throws IOException, StartException {
     if (!Files.isSymbolicLink(log)) {
-      if (directory.isPresent() && Files.exists(log)) {
+      if (directory != null && Files.exists(log)) {
         throw refused(LogSearch.stays(log.toRealPath()));
       }
       return;
@@ -215,7 +216,7 @@ final class LogPlace implements AutoCloseable {
   }
 
   private StartException refused(String reason) {
-    return new StartException(SETTING, directory.map(Path::toString).orElse(""), reason);
+    return new StartException(SETTING, Objects.toString(directory, ""), reason);
   }
 
   /** Unlocks the log. */

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Search for the linked log of a data directory that may have been moved or copied. It changes no
@@ -24,14 +25,14 @@ record LogSearch(Path data, Path linked, long clusterId, long markedIndex) {
   /**
    * Returns the real path of the log's folder; empty if the log is missing.
    *
-   * @param named directory that the operator named; empty for none
+   * @param named directory that the operator named; null for none
    */
-  Optional<Path> find(Optional<Path> named) throws IOException, StartException {
+  Optional<Path> find(@Nullable Path named) throws IOException, StartException {
     boolean exists = Files.isDirectory(linked);
     boolean usable = exists && Files.isExecutable(linked) && LogOwner.other(linked, data).isEmpty();
     Optional<Path> found;
-    if (named.isPresent()) {
-      found = in(named.get(), usable);
+    if (named != null) {
+      found = in(named, usable);
     } else {
       found = usable ? Optional.empty() : inside();
     }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Entries of a data directory that a member writes, told from all others by their names. The
@@ -101,8 +102,8 @@ public final class MemberFiles {
   }
 
   /** Returns true if a directory has only what precedes a first start, so it is not shared. */
-  static boolean isPrepared(Path directory, Optional<Path> logDirectory) throws IOException {
-    Path log = logDirectory.orElse(directory).toAbsolutePath().normalize();
+  static boolean isPrepared(Path directory, @Nullable Path logDirectory) throws IOException {
+    Path log = (logDirectory == null ? directory : logDirectory).toAbsolutePath().normalize();
     return StoreFolders.entries(directory).stream()
         .allMatch(
             entry ->
@@ -111,7 +112,7 @@ public final class MemberFiles {
   }
 
   /** Closes a directory that the operator has prepared for a new member. */
-  static void closeIfPrepared(Path directory, Optional<Path> logDirectory) throws IOException {
+  static void closeIfPrepared(Path directory, @Nullable Path logDirectory) throws IOException {
     if (isPrepared(directory, logDirectory)) {
       ClosedFolders.closeNamed(directory);
     }

@@ -10,7 +10,7 @@ import io.metastore.raft.ratis.file.SealedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Data directory that a restore fills. It belongs to a member when {@link #complete} has written
@@ -32,7 +32,7 @@ public final class RestoredDirectory implements AutoCloseable {
   private boolean closed;
 
   private RestoredDirectory(
-      DirectoryHeir heir, Optional<Path> logDirectory, boolean created, LockFile lock) {
+      DirectoryHeir heir, @Nullable Path logDirectory, boolean created, LockFile lock) {
     this.path = heir.directory();
     this.heir = heir;
     this.place = new LogPlace(path, logDirectory);
@@ -47,17 +47,17 @@ public final class RestoredDirectory implements AutoCloseable {
 
   /** Begins to fill a directory that also gets the log. */
   public static RestoredDirectory begin(Path path) throws StartException {
-    return begin(path, Optional.empty());
+    return begin(path, null);
   }
 
   /**
    * Begins to fill a directory. Creates it if it does not exist.
    *
-   * @param logDirectory directory for the Raft log; empty for a folder of the data directory
+   * @param logDirectory directory for the Raft log; null for a folder of the data directory
    * @throws StartException if the directory cannot be used, or has data that no interrupted restore
    *     has left; it is then unchanged
    */
-  public static RestoredDirectory begin(Path path, Optional<Path> logDirectory)
+  public static RestoredDirectory begin(Path path, @Nullable Path logDirectory)
       throws StartException {
     DirectoryAccess.require(path);
     boolean created = !Files.exists(path);
@@ -74,7 +74,7 @@ public final class RestoredDirectory implements AutoCloseable {
   }
 
   private static RestoredDirectory begin(
-      DirectoryHeir heir, Optional<Path> logDirectory, boolean created, LockFile lock)
+      DirectoryHeir heir, @Nullable Path logDirectory, boolean created, LockFile lock)
       throws IOException, StartException {
     Path path = heir.directory();
     try {
@@ -161,7 +161,7 @@ public final class RestoredDirectory implements AutoCloseable {
       if (!complete) {
         MemberFiles.remove(path, created, lock);
       }
-      heir.handOver(place.linked());
+      heir.handOver(place.linked().orElse(null));
     }
   }
 }

@@ -207,7 +207,7 @@ final class LogPlaceTest {
     found("first", "wal", false);
     var refusal = assertThrows(StartException.class, () -> start("second", "wal"));
     assertTrue(refusal.reason().contains("another data directory"), refusal.reason());
-    try (var restored = RestoredDirectory.begin(at("restored"), Optional.of(at("wal")))) {
+    try (var restored = RestoredDirectory.begin(at("restored"), at("wal"))) {
       NewLog.create(LogFiles.folder(restored.createLog(OWN.memberId()), OWN.clusterId()));
       restored.complete(OWN, ClusterVersion.NEWEST);
     }

@@ -45,7 +45,7 @@ final class LeadershipEndTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Duration SHORT_TTL = Duration.ofSeconds(6);
 
-  private enum Way {
+  enum Way {
     CLOSE_LEADERSHIP,
     CLOSE_CANDIDATE,
     CLOSE_STORE,

@@ -37,6 +37,7 @@ import io.metastore.testkit.Etcd;
 import io.metastore.testkit.Installed;
 import io.metastore.tools.migrate.LeaseCopy;
 import io.metastore.tools.migrate.Migration;
+import io.metastore.tools.migrate.MigrationException;
 import io.metastore.tools.migrate.MigrationProgress;
 import io.metastore.tools.migrate.Mirror;
 import java.nio.file.Files;
@@ -324,6 +325,17 @@ final class MigrationTest {
       Mirror mirror = Mirror.of(to, from.status().getHeader().getClusterId());
       assertEquals(Set.of(revoked, granted), new LeaseCopy(from, mirror).differences());
     }
+  }
+
+  @Test
+  void aTargetWithUsersIsRefusedWithTheRemedy() {
+    put(old, "a");
+    var root = AuthUserAddRequest.newBuilder().setName("root").setPassword("secret");
+    var unused = AuthGrpc.newBlockingStub(copy).withWaitForReady().userAdd(root.build());
+
+    String refusal = assertThrows(MigrationException.class, this::isEqual).toString();
+
+    assertTrue(refusal.contains("new cluster without users. Start it without"), refusal);
   }
 
   @Test

@@ -45,6 +45,11 @@ public record HttpReply(int status, String contentType, byte[] body, Map<String,
    * @param code number of the gRPC status that means the same, as etcd's errors have it
    */
   public static HttpReply problem(int status, int code, String detail) {
+    return problem(status, code, detail, "");
+  }
+
+  /** Returns the same with a hint at the likely mistake. An empty hint is left out. */
+  public static HttpReply problem(int status, int code, String detail, String hint) {
     String body =
         JsonText.object(
             json -> {
@@ -52,6 +57,9 @@ public record HttpReply(int status, String contentType, byte[] body, Map<String,
               json.writeNumberField("status", status);
               json.writeStringField("detail", detail);
               json.writeNumberField("code", code);
+              if (!hint.isEmpty()) {
+                json.writeStringField("hint", hint);
+              }
             });
     return of(status, "application/problem+json", body + "\n");
   }

@@ -48,10 +48,24 @@ final class KeyResource {
         RangeRequest.newBuilder().setKey(request.name()).setRevision(revision).build(),
         response -> {
           if (response.getKvsCount() == 0) {
-            throw ProblemException.notFound("etcdserver: key not found");
+            throw missing(request.name());
           }
           return present(request, response, revision, conditions);
         });
+  }
+
+  /**
+   * Returns the refusal for a key that does not exist. Its hint does not depend on whether the key
+   * with a leading slash exists, because the user may have no permission to know that.
+   */
+  private static ProblemException missing(ByteString key) {
+    String path = RequestedKeys.encode(key);
+    String hint =
+        path.startsWith("/")
+            ? ""
+            : "a key that begins with a slash needs two in the path: /kv//" + path;
+    return new ProblemException(
+        HttpReply.problem(404, Status.Code.NOT_FOUND.value(), "etcdserver: key not found", hint));
   }
 
   private static HttpReply present(

@@ -229,6 +229,25 @@ final class RestApiTest {
   }
 
   @Test
+  void aMissingKeyHasAHintWithThePathOfTheKeyWithALeadingSlash() throws Exception {
+    put("/slash/a%20b", "shop");
+
+    assertEquals(
+        """
+        404 {"title":"Not Found","status":404,"detail":"etcdserver: key not found","code":5,\
+        "hint":"a key that begins with a slash needs two in the path: /kv//slash/a%20b"}
+        """,
+        get("/kv/slash/a%20b"));
+    assertEquals("200 shop", get("/kv//slash/a%20b"));
+    assertEquals("200 shop", get("/kv/%2Fslash/a%20b"));
+    assertEquals(
+        """
+        404 {"title":"Not Found","status":404,"detail":"etcdserver: key not found","code":5}
+        """,
+        get("/kv//slash/missing"));
+  }
+
+  @Test
   void whatIsNoHttpIsAProblemToo() throws Exception {
     for (String target : List.of("/kv/%zz", "/kv/a?keys=%zz", "/kv/a#b", "/kv/?keys&after=a#b")) {
       String answer = server.raw("GET " + target + " HTTP/1.1\r\nconnection: close\r\n\r\n");

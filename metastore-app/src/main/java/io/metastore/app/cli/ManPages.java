@@ -5,6 +5,7 @@ import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -63,7 +64,7 @@ final class ManPages {
             .map(subcommand -> item(subcommand.qualifiedName("-") + "(1)", summary(subcommand)))
             .collect(Collectors.joining()));
     section("ARGUMENTS", items(command.positionalParameters()));
-    section("OPTIONS", items(command.options()));
+    section("OPTIONS", items(options(command)));
     section(
         "EXIT STATUS",
         usage.exitCodeList().entrySet().stream()
@@ -74,6 +75,11 @@ final class ManPages {
       section("SEE ALSO", paragraphs(command.parent().qualifiedName("-") + "(1)"));
     }
     return page.toString();
+  }
+
+  /** Options on methods come in an order that differs between runs, so they state their own. */
+  private static List<OptionSpec> options(CommandSpec command) {
+    return command.options().stream().sorted(Comparator.comparingInt(OptionSpec::order)).toList();
   }
 
   private void section(String title, String body) {

@@ -5,7 +5,8 @@ ARG BASE=docker.io/library/debian:12-slim
 
 FROM $BASE AS unpacked
 ADD metastore-*.tar.gz /unpacked/
-RUN mv /unpacked/metastore-* /metastore
+# Nobody reads the manual inside a container.
+RUN mv /unpacked/metastore-* /metastore && cd /metastore && rm -rf ./*.md docs examples packaging
 
 FROM $BASE
 RUN command -v wget \

@@ -60,6 +60,69 @@
         <include>NOTICE</include>
         <include>README.md</include>
         <include>CHANGELOG.md</include>
+        <include>CONTRIBUTING.md</include>
+        <include>SECURITY.md</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <!-- The manual. It and the files that it links to have the same paths as in a clone. -->
+      <directory>${project.basedir}/../docs</directory>
+      <outputDirectory>docs</outputDirectory>
+      <includes>
+        <include>**/*.md</include>
+        <include>images/*</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <!-- Only sources, because an example that has run leaves data and private keys in its folder. -->
+      <directory>${project.basedir}/../examples</directory>
+      <outputDirectory>examples</outputDirectory>
+      <includes>
+        <include>**/pom.xml</include>
+        <include>**/src/**</include>
+        <include>embedding/jvm.options</include>
+        <include>kubernetes/deployment.yaml</include>
+      </includes>
+      <excludes>
+        <exclude>**/target/**</exclude>
+      </excludes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../examples</directory>
+      <outputDirectory>examples</outputDirectory>
+      <includes>
+        <include>*/*.sh</include>
+      </includes>
+      <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../packaging</directory>
+      <outputDirectory>packaging</outputDirectory>
+      <includes>
+        <include>debian/metastore.service</include>
+        <include>helm/metastore/*.json</include>
+        <include>helm/metastore/*.yaml</include>
+        <include>helm/metastore/templates/*</include>
+        <include>image/Dockerfile</include>
+        <include>image/compose*.yaml</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <!-- In a clone, the chart has symbolic links to these files. -->
+      <directory>${project.basedir}/../packaging/monitoring</directory>
+      <outputDirectory>packaging/helm/metastore/monitoring</outputDirectory>
+      <includes>
+        <include>alerts.yaml</include>
+        <include>dashboard.json</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

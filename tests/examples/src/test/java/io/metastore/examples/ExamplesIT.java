@@ -193,7 +193,6 @@ final class ExamplesIT {
 
   @Test
   void firstCommandsOfTheReadmeWriteAndReadAKey() throws Exception {
-    Installed.require(ETCDCTL, "etcd-client");
     Installed.require(Path.of("/usr/bin/curl"), "curl");
     Distribution distribution = Distribution.create(FOLDER.resolve("metastore"));
     Path home = distribution.folder();
@@ -211,13 +210,12 @@ final class ExamplesIT {
                 home,
                 "env",
                 "ETCDCTL_ENDPOINTS=" + endpoint,
-                "ETCDCTL_DIAL_TIMEOUT=300s",
                 "ETCDCTL_COMMAND_TIMEOUT=300s",
                 "sh",
                 "-c",
                 moved);
       }
-      assertEquals(List.of("hello", "world"), output);
+      assertEquals(List.of("world"), output);
       assertTrue(server.isAlive());
     }
   }

@@ -49,7 +49,7 @@ class DocumentedProgramsTest {
   void everyFileOfTheEmbeddingProjectIsInItsGuide() throws IOException {
     List<String> project =
         tree.matching(file -> file.startsWith("examples/embedding")).stream()
-            .filter(file -> !file.endsWith("package-info.java"))
+            .filter(file -> !file.endsWith("package-info.java") && !file.endsWith("pom.xml"))
             .map(Path::toString)
             .toList();
     assertTrue(project.size() > 3, project::toString);
@@ -64,7 +64,6 @@ class DocumentedProgramsTest {
     String project = "examples/engine-mvstore/";
     assertEquals(
         List.of(
-            project + "pom.xml",
             project + "src/main/java/example/mvstore/MvStoreEngineProvider.java",
             project + "src/main/java/module-info.java",
             project + "src/test/java/example/mvstore/MvStoreEngineTest.java"),
@@ -73,12 +72,14 @@ class DocumentedProgramsTest {
 
   @ParameterizedTest
   @CsvSource({
+    "examples/embedding/pom.xml, docs/embedding.md",
+    "examples/engine-mvstore/pom.xml, docs/plugins.md",
     "examples/backup, docs/backup.md",
     "examples/tls, docs/tls.md",
     "examples/migration, docs/migration.md",
     "examples/upgrade, docs/upgrading.md"
   })
-  void everyScriptIsLinkedFromItsPage(Path folder, Path page) throws IOException {
+  void everyScriptAndPomIsLinkedFromItsPage(Path folder, Path page) throws IOException {
     List<Path> scripts = tree.matching(file -> file.startsWith(folder));
     assertFalse(scripts.isEmpty(), folder::toString);
     for (Path script : scripts) {

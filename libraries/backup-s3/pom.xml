@@ -128,6 +128,8 @@
                   <excludes>
                     <!-- A program's own SDK would find these. -->
                     <exclude>META-INF/software.amazon.awssdk/**</exclude>
+                    <!-- CredentialsHttpService takes its place. -->
+                    <exclude>META-INF/services/software.amazon.awssdk.http.SdkHttpService</exclude>
                     <exclude>VersionInfo.java</exclude>
                     <exclude>mime.types</exclude>
                   </excludes>

@@ -15,5 +15,5 @@ open module io.metastore.s3 {
   uses io.metastore.s3.sdk.http.SdkHttpService;
 
   provides io.metastore.s3.sdk.http.SdkHttpService with
-      io.metastore.s3.sdk.http.urlconnection.UrlConnectionSdkHttpService;
+      io.metastore.s3.CredentialsHttpService;
 }

@@ -33,6 +33,23 @@ final class FailingBackupsIT {
     }
   }
 
+  /** Opening a FIFO hangs as a lost mount does, so no attempt ever reports a failure. */
+  @Test
+  void statusFailsWhileASnapshotHangs() throws Exception {
+    Path target = Files.createDirectory(folder.resolve("target"));
+    try (ServerProcess server =
+        ServerProcess.start(folder, "--snapshot-dir=" + target, "--snapshot-schedule=1s")) {
+      server.awaitLine("snapshot saved");
+      String fifo = target.resolve("default-20260101T000000Z.snapshot").toString();
+      assertEquals(0, Command.run(folder, Map.of(), "mkfifo", fifo).exitCode());
+      server.awaitLine("a snapshot has been due for");
+      Command status = status(server);
+      assertTrue(
+          status.exitCode() == 1 && status.output().contains("cannot save a snapshot in time"),
+          status::toString);
+    }
+  }
+
   @Test
   void doubtfulSettingsAreLoggedAndKeepTheirMeaning() throws Exception {
     try (ServerProcess server =

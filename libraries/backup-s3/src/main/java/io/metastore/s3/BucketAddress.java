@@ -12,14 +12,20 @@ import org.jspecify.annotations.Nullable;
  * The parts of an address. An option that it lacks is null.
  *
  * @param prefix the start of all keys, without a slash at either end; may be empty
+ * @param encryption value of the header for server-side encryption
+ * @param encryptionKey id of the key in KMS
  */
 record BucketAddress(
     String bucket,
     String prefix,
     @Nullable URI endpoint,
     @Nullable String region,
-    @Nullable Boolean pathStyle) {
-  private static final Set<String> OPTIONS = Set.of("endpoint", "region", "path-style");
+    @Nullable Boolean pathStyle,
+    @Nullable String encryption,
+    @Nullable String encryptionKey) {
+  private static final Set<String> OPTIONS =
+      Set.of("endpoint", "region", "path-style", "sse", "sse-kms-key-id");
+  private static final String KMS = "aws:kms";
   private static final String CREDENTIALS =
       "credentials belong in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
 
@@ -43,12 +49,23 @@ record BucketAddress(
     require(region == null || region.matches("[\\w-]+"), "needs a region such as eu-west-1");
     require(
         pathStyle == null || pathStyle.matches("true|false"), "needs true or false for path-style");
+    String key = options.get("sse-kms-key-id");
+    String encryption = options.getOrDefault("sse", key == null ? null : KMS);
+    require(
+        encryption == null || encryption.equals("AES256") || encryption.equals(KMS),
+        "needs AES256 or aws:kms for sse");
+    require(key == null || KMS.equals(encryption), "needs sse=aws:kms for sse-kms-key-id");
+    require(
+        key == null || key.matches("\\p{Graph}+"),
+        "needs the id, alias or ARN of a key for sse-kms-key-id");
     return new BucketAddress(
         bucket,
         prefix,
         endpoint == null ? null : parseEndpoint(endpoint),
         region,
-        pathStyle == null ? null : Boolean.valueOf(pathStyle));
+        pathStyle == null ? null : Boolean.valueOf(pathStyle),
+        encryption,
+        key);
   }
 
   private static Map<String, String> options(String query) {
@@ -58,7 +75,8 @@ record BucketAddress(
         String[] pair = option.split("=", 2);
         require(
             OPTIONS.contains(pair[0]),
-            "may only have the options endpoint, region and path-style; " + CREDENTIALS);
+            "may only have the options endpoint, region, path-style, sse and sse-kms-key-id; "
+                + CREDENTIALS);
         require(
             options.put(pair[0], pair.length == 2 ? pair[1] : "") == null,
             "has " + pair[0] + " twice");

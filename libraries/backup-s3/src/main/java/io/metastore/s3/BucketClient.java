@@ -1,5 +1,6 @@
 package io.metastore.s3;
 
+import io.metastore.api.backup.ColdFileException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.UnknownHostException;
@@ -7,7 +8,9 @@ import java.nio.file.NoSuchFileException;
 import java.security.InvalidAlgorithmParameterException;
 import java.security.cert.CertPathBuilderException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +18,7 @@ import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.http.HttpStatusCode;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
 import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
@@ -24,13 +28,20 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
 /** Sends requests with the SDK, and turns its failures into plain messages. Thread-safe. */
 final class BucketClient {
+  /** Longest time for which a request is repeated while the bucket throttles it. */
+  private static final Duration THROTTLING_MAX = Duration.ofMinutes(2);
+
+  private static final Duration THROTTLED_PAUSE = Duration.ofSeconds(1);
+
   private final BucketAddress address;
+  private final Map<String, String> environment;
 
   // Made by the first request. It owns no thread or socket, so a second one does no harm.
   private volatile @Nullable S3Client sdk;
 
-  BucketClient(BucketAddress address) {
+  BucketClient(BucketAddress address, Map<String, String> environment) {
     this.address = address;
+    this.environment = environment;
   }
 
   /**
@@ -38,6 +49,7 @@ final class BucketClient {
    *
    * @param verb what the request does with the file, for messages
    * @throws NoSuchFileException if the answer is {@code NoSuchKey}
+   * @throws ColdFileException if the answer is {@code InvalidObjectState}
    */
   <T> T send(String verb, String name, Function<S3Client, T> request) throws IOException {
     return send(verb, name, SideCall.UNLIMITED, request);
@@ -48,17 +60,40 @@ final class BucketClient {
     try {
       // Not the caller's thread, because the SDK's search for credentials ignores interrupts. Not a
       // virtual one, because loading the SDK and hashing would keep a carrier from the writes.
-      return SideCall.run(Thread.ofPlatform().daemon(), timeout, () -> request.apply(sdk()));
+      return SideCall.run(Thread.ofPlatform().daemon(), timeout, () -> outlastThrottling(request));
     } catch (IOException | RuntimeException e) {
       throw failure(verb, name, e);
     }
   }
 
+  /** The SDK gives up after a few seconds. Its settings would prolong all other failures too. */
+  private <T> T outlastThrottling(Function<S3Client, T> request) throws InterruptedException {
+    long started = System.nanoTime();
+    while (true) {
+      try {
+        return request.apply(sdk());
+      } catch (AwsServiceException e) {
+        boolean throttled =
+            e.isThrottlingException() || e.statusCode() == HttpStatusCode.SERVICE_UNAVAILABLE;
+        if (!throttled || System.nanoTime() - started > THROTTLING_MAX.toNanos()) {
+          throw e;
+        }
+        // The bucket gives no signal when it takes requests again.
+        TimeUnit.NANOSECONDS.sleep(THROTTLED_PAUSE.toNanos());
+      }
+    }
+  }
+
   /** Returns the exception for the caller. It has no cause, whose message might quote a header. */
   IOException failure(String verb, String name, Exception cause) {
-    if (cause instanceof AwsServiceException refusal
-        && "NoSuchKey".equals(refusal.awsErrorDetails().errorCode())) {
-      return new NoSuchFileException(address.locate(name));
+    if (cause instanceof AwsServiceException refusal) {
+      String code = refusal.awsErrorDetails().errorCode();
+      if ("NoSuchKey".equals(code)) {
+        return new NoSuchFileException(address.locate(name));
+      }
+      if ("InvalidObjectState".equals(code)) {
+        return new ColdFileException(address.locate(name));
+      }
     }
     String failed = "cannot " + verb + " " + address.locate(name) + ": ";
     return Thread.currentThread().isInterrupted()
@@ -97,6 +132,10 @@ final class BucketClient {
         failure instanceof Error || failure.getMessage() == null
             ? failure.toString()
             : failure.getMessage();
+    if (message.matches("Unable to tunnel through proxy.* 407\\b.*")) {
+      return "the proxy wants a user and a password, or refuses them: check HTTPS_PROXY. A Java"
+          + " program also needs -Djdk.http.auth.tunneling.disabledSchemes= without a value";
+    }
     // The JDK quotes a header that has a line break, such as a wrongly pasted token.
     return message.replaceFirst(
         "(?s)Illegal character.*header value.*", "the credentials contain a line break");
@@ -118,7 +157,7 @@ final class BucketClient {
                 .anyMatch(name -> !System.getenv().getOrDefault(name, "").isBlank());
     S3ClientBuilder builder =
         S3Client.builder()
-            .httpClient(new InterruptibleHttp())
+            .httpClient(new InterruptibleHttp(environment))
             .endpointOverride(address.endpoint())
             .forcePathStyle(Objects.requireNonNullElse(address.pathStyle(), hasEndpoint))
             // Other vendors refuse the SDK's trailing checksums, or store them as data. All know

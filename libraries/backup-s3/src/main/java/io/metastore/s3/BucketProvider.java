@@ -4,7 +4,7 @@ import io.metastore.api.backup.BackupTarget;
 import io.metastore.api.backup.BackupTargetProvider;
 import java.net.URI;
 
-/** Opens addresses of the form {@code s3://bucket/prefix?endpoint=&region=&path-style=}. */
+/** Opens addresses of the form {@code s3://bucket/prefix?option=value&option=value}. */
 public final class BucketProvider implements BackupTargetProvider {
   /** Called by {@link java.util.ServiceLoader}. */
   public BucketProvider() {}

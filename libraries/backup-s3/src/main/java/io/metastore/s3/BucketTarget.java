@@ -7,6 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
@@ -19,8 +20,13 @@ final class BucketTarget implements BackupTarget {
   private final BucketClient client;
 
   BucketTarget(BucketAddress address) {
+    this(address, System.getenv());
+  }
+
+  /** Creates a target that reads the proxy variables from a given environment. */
+  BucketTarget(BucketAddress address, Map<String, String> environment) {
     this.address = address;
-    this.client = new BucketClient(address);
+    this.client = new BucketClient(address, environment);
   }
 
   @Override

@@ -15,8 +15,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.AbortMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 
 /**
  * Upload of a file whose size is not known. One part at a time is on the heap, so that the SDK can
@@ -36,6 +40,7 @@ final class BucketUpload extends BackupTarget.Upload {
   private static final Duration ABORT_TIMEOUT = Duration.ofSeconds(2);
 
   private final BucketClient client;
+  private final BucketAddress address;
   private final String name;
   private final String bucket;
   private final String key;
@@ -49,6 +54,7 @@ final class BucketUpload extends BackupTarget.Upload {
 
   BucketUpload(BucketClient client, BucketAddress address, String name) {
     this.client = client;
+    this.address = address;
     this.name = name;
     this.bucket = address.bucket();
     this.key = address.key(name);
@@ -91,13 +97,8 @@ final class BucketUpload extends BackupTarget.Upload {
   @Override
   public void complete() throws IOException {
     begin();
-    // A server that refuses a large request closes the connection before we read its reason. An
-    // upload in parts begins with a small request.
-    if (blocks.size() <= 1) {
-      client.send(
-          "write",
-          name,
-          s3 -> s3.putObject(put -> put.bucket(bucket).key(key).contentMD5(md5()), body()));
+    if (parts.isEmpty()) {
+      client.send("write", name, this::put);
       return;
     }
     sendPart();
@@ -114,6 +115,41 @@ final class BucketUpload extends BackupTarget.Upload {
     uploadId = null;
   }
 
+  private PutObjectResponse put(S3Client s3) {
+    try {
+      return s3.putObject(
+          put ->
+              put.bucket(bucket)
+                  .key(key)
+                  .contentMD5(md5())
+                  .serverSideEncryption(address.encryption())
+                  .ssekmsKeyId(address.encryptionKey()),
+          body());
+    } catch (SdkClientException e) {
+      // A server that refuses a large request may close the connection before we read its reason.
+      // It refuses the small request that begins an upload in parts too, and that answer arrives.
+      if (blocks.size() > 1 && !Thread.currentThread().isInterrupted()) {
+        abort(s3, beginParts(s3));
+      }
+      throw e;
+    }
+  }
+
+  private String beginParts(S3Client s3) {
+    return s3.createMultipartUpload(
+            create ->
+                create
+                    .bucket(bucket)
+                    .key(key)
+                    .serverSideEncryption(address.encryption())
+                    .ssekmsKeyId(address.encryptionKey()))
+        .uploadId();
+  }
+
+  private AbortMultipartUploadResponse abort(S3Client s3, String id) {
+    return s3.abortMultipartUpload(abort -> abort.bucket(bucket).key(key).uploadId(id));
+  }
+
   /** Marks the upload as ended until a write succeeds, so that no file with a gap is completed. */
   private void begin() throws IOException {
     if (ended) {
@@ -124,11 +160,7 @@ final class BucketUpload extends BackupTarget.Upload {
 
   private void sendPart() throws IOException {
     if (uploadId == null) {
-      uploadId =
-          client.send(
-              "write",
-              name,
-              s3 -> s3.createMultipartUpload(create -> create.bucket(bucket).key(key)).uploadId());
+      uploadId = client.send("write", name, this::beginParts);
     }
     String id = uploadId;
     int number = parts.size() + 1;
@@ -188,11 +220,7 @@ final class BucketUpload extends BackupTarget.Upload {
     // Also after an interrupt, because the bucket would keep the parts and charge for them.
     boolean interrupted = Thread.interrupted();
     try {
-      client.send(
-          "discard the parts of",
-          name,
-          ABORT_TIMEOUT,
-          s3 -> s3.abortMultipartUpload(abort -> abort.bucket(bucket).key(key).uploadId(id)));
+      client.send("discard the parts of", name, ABORT_TIMEOUT, s3 -> abort(s3, id));
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();

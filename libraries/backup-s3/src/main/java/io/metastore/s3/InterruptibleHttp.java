@@ -2,9 +2,12 @@ package io.metastore.s3;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import software.amazon.awssdk.http.AbortableInputStream;
 import software.amazon.awssdk.http.ExecutableHttpRequest;
 import software.amazon.awssdk.http.HttpExecuteRequest;
@@ -13,12 +16,13 @@ import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 
 /**
- * The SDK's client on {@link java.net.HttpURLConnection}, with two things that it lacks: an
- * interrupt ends a request, and sending has a timeout. Thread-safe.
+ * The SDK's client on {@link java.net.HttpURLConnection}, with three things that it lacks: an
+ * interrupt ends a request, sending has a timeout, and it follows the usual proxy variables.
+ * Thread-safe.
  */
 final class InterruptibleHttp implements SdkHttpClient {
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
+  static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+  static final Duration SILENCE_MAX = Duration.ofSeconds(30);
   private static final int SENT_BYTES_PER_SECOND_MIN = 64 * 1024;
   private static final int BUFFER_BYTES = 128 * 1024;
 
@@ -26,11 +30,35 @@ final class InterruptibleHttp implements SdkHttpClient {
       UrlConnectionHttpClient.builder()
           .connectionTimeout(CONNECT_TIMEOUT)
           .socketTimeout(SILENCE_MAX)
+          .proxyConfiguration(proxy -> proxy.useEnvironmentVariablesValues(false))
           .build();
+
+  private final ProxyVariables variables;
+  private final Map<URI, SdkHttpClient> throughProxy = new ConcurrentHashMap<>();
+
+  InterruptibleHttp(Map<String, String> environment) {
+    variables = new ProxyVariables(environment);
+  }
+
+  private SdkHttpClient clientFor(URI request) {
+    // Java's own properties come before the variables.
+    if (!System.getProperty("http.proxyHost", "").isEmpty()
+        || !System.getProperty(request.getScheme() + ".proxyHost", "").isEmpty()) {
+      return client;
+    }
+    return variables
+        .proxyFor(request)
+        .map(
+            proxy ->
+                throughProxy.computeIfAbsent(
+                    proxy, any -> UrlConnectionHttpClient.create(new ProxyConnections(proxy))))
+        .orElse(client);
+  }
 
   @Override
   public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
-    ExecutableHttpRequest exchange = client.prepareRequest(request);
+    ExecutableHttpRequest exchange =
+        clientFor(request.httpRequest().getUri()).prepareRequest(request);
     long bytes =
         request.httpRequest().firstMatchingHeader("Content-Length").map(Long::parseLong).orElse(0L);
     Duration timeout =

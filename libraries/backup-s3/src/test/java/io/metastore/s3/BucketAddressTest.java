@@ -17,7 +17,8 @@ class BucketAddressTest {
             URI.create(
                 "s3://my_b/a/b/?endpoint=http%3A%2F%2Fhost:9000&region=auto&path-style=false"));
     assertEquals(
-        new BucketAddress("my_b", "a/b", URI.create("http://host:9000"), "auto", false), address);
+        new BucketAddress("my_b", "a/b", URI.create("http://host:9000"), "auto", false, null, null),
+        address);
     assertEquals("s3://my_b/a/b", address.toString());
     assertEquals("file", BucketAddress.parse(URI.create("s3://b/")).key("file"));
   }
@@ -40,6 +41,11 @@ class BucketAddressTest {
     "s3://b?endpoint=http://host?hush, https://host:9000",
     "s3://b?region=, needs a region",
     "s3://b?region=a&region=b, region twice",
+    "s3://b?sse=hush, AES256 or aws:kms",
+    "s3://b?sse, AES256 or aws:kms",
+    "s3://b?sse=AES256&sse-kms-key-id=hush, needs sse=aws:kms",
+    "s3://b?sse-kms-key-id=, ARN of a key",
+    "s3://b?sse-kms-key-id=hush%0A, ARN of a key",
     "s3://b?path-style, true or false"
   })
   void aWrongAddressIsRefusedWithoutItsSecret(URI address, String advice) {

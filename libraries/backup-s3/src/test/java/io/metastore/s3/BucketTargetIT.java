@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
+import java.util.ServiceLoader;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -126,6 +127,16 @@ class BucketTargetIT {
     } finally {
       S3Server.useKey();
     }
+  }
+
+  /** The client that the SDK makes for STS takes its HTTP client from this service. */
+  @Test
+  void theJarOffersTheSdkOnlyOurHttpClient() throws Exception {
+    assertEquals(
+        List.of(CredentialsHttpService.class),
+        ServiceLoader.load(Class.forName("io.metastore.s3.sdk.http.SdkHttpService")).stream()
+            .map(ServiceLoader.Provider::type)
+            .toList());
   }
 
   private static void assertFails(String reason, Executable call) {

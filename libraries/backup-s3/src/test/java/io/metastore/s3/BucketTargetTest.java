@@ -17,15 +17,21 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -36,9 +42,8 @@ class BucketTargetTest {
   private static final String HALF = "200 OK\nETag: a\nContent-Length: 6\n\nabc";
 
   private final ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-  private final BackupTarget target =
-      new BucketProvider()
-          .open(URI.create("s3://bucket/p?endpoint=http://127.0.0.1:" + server.getLocalPort()));
+  private final String endpoint = "http://127.0.0.1:" + server.getLocalPort();
+  private final BackupTarget target = open("endpoint=" + endpoint, Map.of());
 
   BucketTargetTest() throws IOException {
     S3Server.useKey();
@@ -76,6 +81,91 @@ class BucketTargetTest {
         request.contains("Content-MD5: DMF1ucDxtqgxw5niaXcmYQ==") && request.endsWith("\r\n\r\na"),
         request);
     assertFalse(request.matches("(?si).*(expect:|checksum|chunked).*"), request);
+  }
+
+  @Test
+  void throttlingIsOutlastedWhenTheSdkHasGivenUp() throws Exception {
+    FutureTask<String> read = start(this::read);
+    for (int i = 0; i < 6; i++) {
+      answer("503 Slow Down\n\n<Error><Code>SlowDown</Code></Error>");
+    }
+    answer("200 OK\nContent-Length: 1\n\na");
+    assertEquals("a", read.get());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', 8388608, PUT, ''",
+    "&sse=AES256, 1, PUT, x-amz-server-side-encryption: AES256",
+    "&sse=aws:kms, 8388609, POST, x-amz-server-side-encryption: aws:kms",
+    "&sse-kms-key-id=alias/a, 1, PUT, x-amz-server-side-encryption: aws:kms;x-amz-server-side-encryption-aws-kms-key-id: alias/a",
+    "&sse=aws:kms&sse-kms-key-id=k, 8388609, POST, x-amz-server-side-encryption: aws:kms;x-amz-server-side-encryption-aws-kms-key-id: k"
+  })
+  void anUploadBeginsWithItsEncryptionAndHasPartsOnlyBeyondOne(
+      String options, int size, String method, String headers) throws Exception {
+    BackupTarget encrypting = open("endpoint=" + endpoint + options, Map.of());
+    FutureTask<String> put = start(() -> write(encrypting, size));
+    String request = answer("403 No\n\n<Error><Code>AccessDenied</Code></Error>");
+    assertFails("AccessDenied", put);
+    assertEquals(
+        method + " " + headers,
+        request.split(" ", 2)[0]
+            + " "
+            + request
+                .lines()
+                .filter(line -> line.startsWith("x-amz-server-side"))
+                .sorted(Comparator.comparingInt(String::length))
+                .collect(Collectors.joining(";")));
+  }
+
+  @Test
+  void theReasonForALargePutIsAskedForIfTheServerHangsUp() throws Exception {
+    FutureTask<String> put = start(() -> write(target, 8 << 20));
+    while (true) {
+      try (Socket socket = server.accept()) {
+        if (head(socket).startsWith("POST")) {
+          send(socket, "403 No\n\n<Error><Code>AccessDenied</Code></Error>");
+          break;
+        }
+      }
+    }
+    assertFails("AccessDenied", put);
+  }
+
+  @Test
+  void aColdFileIsToldFromOtherRefusals() throws Exception {
+    FutureTask<String> read = start(this::read);
+    answer("403 No\n\n<Error><Code>InvalidObjectState</Code></Error>");
+    assertFails("ColdFileException: s3://bucket/p/file is in cold storage", read);
+  }
+
+  /** The server of the test is the proxy. The name of the bucket's host is not looked up. */
+  @Test
+  void anHttpRequestGoesToTheProxyWithItsPassword() throws Exception {
+    BackupTarget behind =
+        open(
+            "endpoint=http://s3.invalid",
+            Map.of("HTTP_PROXY", endpoint.replace("//", "//u:p%40@")));
+    FutureTask<String> put = start(() -> write(behind, 1));
+    String request = answer("200 OK\nContent-Length: 0\n\n");
+    put.get();
+    assertTrue(
+        request.startsWith("PUT http://s3.invalid/bucket/p/file ")
+            && request.contains("Proxy-Authorization: Basic dTpwQA=="),
+        request);
+  }
+
+  private static BackupTarget open(String options, Map<String, String> environment) {
+    return new BucketTarget(
+        BucketAddress.parse(URI.create("s3://bucket/p?" + options)), environment);
+  }
+
+  private static String write(BackupTarget target, int size) throws IOException {
+    try (BackupTarget.Upload upload = target.write("file")) {
+      upload.write(new byte[size]);
+      upload.complete();
+    }
+    return "";
   }
 
   @Test
@@ -151,16 +241,27 @@ class BucketTargetTest {
   private String answer(String response) throws IOException {
     try (Socket socket = server.accept()) {
       String request = receive(socket);
-      socket.getOutputStream().write(("HTTP/1.0 " + response).getBytes(StandardCharsets.UTF_8));
+      send(socket, response);
       return request;
     }
   }
 
+  private static void send(Socket socket, String response) throws IOException {
+    socket.getOutputStream().write(("HTTP/1.0 " + response).getBytes(StandardCharsets.UTF_8));
+  }
+
   private static String receive(Socket socket) throws IOException {
-    StringBuilder request = new StringBuilder();
-    while (!request.toString().matches("(?s)GET.*\r\n\r\n|PUT.*\r\n\r\n.")) {
-      request.appendCodePoint(socket.getInputStream().read());
+    String head = head(socket);
+    Matcher length = Pattern.compile("Content-Length: (\\d+)").matcher(head);
+    int bytes = length.find() ? Integer.parseInt(length.group(1)) : 0;
+    return head + new String(socket.getInputStream().readNBytes(bytes), StandardCharsets.UTF_8);
+  }
+
+  private static String head(Socket socket) throws IOException {
+    StringBuilder head = new StringBuilder();
+    while (!head.toString().endsWith("\r\n\r\n")) {
+      head.appendCodePoint(socket.getInputStream().read());
     }
-    return request.toString();
+    return head.toString();
   }
 }

@@ -56,6 +56,7 @@ public interface BackupTarget {
    * Opens a file. The caller may close the stream early, which must not read the rest.
    *
    * @throws java.nio.file.NoSuchFileException if the target can be read, and lacks the file
+   * @throws ColdFileException if the file is in cold storage
    */
   InputStream read(String name) throws IOException;
 

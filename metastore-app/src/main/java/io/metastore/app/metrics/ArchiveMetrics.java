@@ -21,7 +21,7 @@ final class ArchiveMetrics {
     failing =
         metrics.gauge(
             "metastore_archive_failing",
-            "1 if this member cannot write to the archive, or finds another cluster in the way.");
+            "1 if this member cannot write to the archive in time, cannot delete its old files, or finds another cluster in the way.");
     damaged =
         metrics.counter(
             "metastore_archive_damaged_files_total",

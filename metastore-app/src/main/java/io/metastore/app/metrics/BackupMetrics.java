@@ -32,9 +32,7 @@ final class BackupMetrics {
 
   /** The metrics appear with the first call, so a member without a schedule raises no alert. */
   void newest(long newBytes, long newTimeMillis) {
-    if (newTimeMillis != timeMillis) {
-      failing = false;
-    }
+    failing = false;
     bytes = newBytes;
     timeMillis = newTimeMillis;
     if (registered.compareAndSet(false, true)) {
@@ -63,11 +61,11 @@ final class BackupMetrics {
         () -> (double) bytes);
     metrics.polledGauge(
         "metastore_backup_failing",
-        "1 if the last attempt of this member to save a snapshot has failed.",
+        "1 if a snapshot of this member has failed or is overdue, or old ones cannot be deleted.",
         () -> failing ? 1 : 0);
     metrics.polledCounter(
         "metastore_backup_failures_total",
-        "Number of snapshots that this member could not save.",
+        "Number of times that this member could not save a snapshot, or delete old ones.",
         () -> (double) failures.get());
   }
 

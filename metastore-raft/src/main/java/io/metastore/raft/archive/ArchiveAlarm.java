@@ -26,6 +26,10 @@ final class ArchiveAlarm {
   enum Work {
     LOG,
     SNAPSHOT,
+    /** The removal of files that are beyond the retention. */
+    REMOVAL,
+    /** The check that the archive's log advances, whichever member writes it. */
+    PROGRESS,
     /** The check that no other history is in the way of a restore. */
     HISTORY
   }
@@ -65,9 +69,13 @@ final class ArchiveAlarm {
           .addKeyValue("part", work)
           .addKeyValue("because", reason)
           .log(
-              work == Work.HISTORY
-                  ? "a restore from the archive may not bring back this cluster; give each cluster an archive of its own"
-                  : "archive cannot be written; clients are served, and it is tried again");
+              switch (work) {
+                case HISTORY ->
+                    "a restore from the archive may not bring back this cluster; give each cluster an archive of its own";
+                case REMOVAL -> "old files not removed from the archive; it is tried again";
+                case LOG, SNAPSHOT, PROGRESS ->
+                    "archive cannot be written; clients are served, and it is tried again";
+              });
     }
   }
 
@@ -97,9 +105,11 @@ final class ArchiveAlarm {
           .addKeyValue("name", name)
           .addKeyValue("part", work)
           .log(
-              work == Work.HISTORY
-                  ? "no other history is reported in the archive any more"
-                  : "archive is written again");
+              switch (work) {
+                case HISTORY -> "no other history is reported in the archive any more";
+                case REMOVAL -> "the removal of old files from the archive fails no more";
+                case LOG, SNAPSHOT, PROGRESS -> "archive is written again";
+              });
     }
   }
 

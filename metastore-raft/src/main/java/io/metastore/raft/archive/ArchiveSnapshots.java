@@ -13,7 +13,6 @@ import io.metastore.core.backup.store.StoreSource;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.protocol.logging.LogLine;
-import io.metastore.raft.options.FileErrors;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -142,27 +141,37 @@ final class ArchiveSnapshots implements SnapshotLayout {
         .addKeyValue("name", member.name())
         .addKeyValue("because", fault.getMessage())
         .log(
-            "the archive has a damaged file; see what it can restore with `metastore snapshot verify`");
+            "the archive has a damaged file, or one in cold storage; see what it can restore with `metastore snapshot verify`");
   }
 
   @Override
-  public void removeOld(Instant now) {
+  public boolean removeOld(Instant now) {
     try {
       long id = member.descent().getId();
+      BackupException damage = null;
       for (SeriesSummary one : SeriesSummary.readable(archive).reversed()) {
         if (one.series().equals(series)
             || (one.isOf(member.clusterId(), id)
                 && one.revision() <= member.views().state().revision())) {
-          shorten(one.series(), now);
+          try {
+            shorten(one.series(), now);
+          } catch (BackupException e) {
+            // The other series are shortened all the same.
+            damaged(e);
+            damage = e;
+          }
         }
       }
+      if (damage != null) {
+        throw damage;
+      }
+      alarm.succeeded(ArchiveAlarm.Work.REMOVAL);
+      return true;
     } catch (IOException e) {
       if (!Thread.currentThread().isInterrupted() && alarm.failingFor().isZero()) {
-        LogLine.warn(LOG)
-            .addKeyValue("name", member.name())
-            .addKeyValue("because", FileErrors.describe(e))
-            .log("old files not removed from the archive; the next snapshot tries again");
+        alarm.failed(ArchiveAlarm.Work.REMOVAL, e);
       }
+      return false;
     }
   }
 
@@ -177,12 +186,8 @@ final class ArchiveSnapshots implements SnapshotLayout {
             .min()
             .orElse(0);
     long stalledMillis = Math.clamp(ageMillis, 0, alarm.failingFor().toMillis());
-    try {
-      int unused =
-          SeriesRetention.removeOld(archive, one, plan.retention().minusMillis(stalledMillis));
-    } catch (BackupException e) {
-      damaged(e);
-    }
+    int unused =
+        SeriesRetention.removeOld(archive, one, plan.retention().minusMillis(stalledMillis));
   }
 
   @Override

@@ -119,6 +119,7 @@ public final class Archiver {
   private final InstantSource clock;
   private final NodeMetrics metrics;
   private final ArchiveAlarm alarm;
+  private final ArchiveProgress progress;
   private final Location archive;
   private final Semaphore wake = new Semaphore(0);
   // The task that copies the log has the permit while it runs.
@@ -160,6 +161,7 @@ public final class Archiver {
     this.clock = clock;
     this.metrics = metrics;
     alarm = new ArchiveAlarm(member.name(), metrics);
+    progress = new ArchiveProgress(plan.logInterval(), alarm, metrics);
     others = new OtherWriters(archive, member, alarm);
 
     // The first look is due at once.
@@ -211,6 +213,7 @@ public final class Archiver {
     if (since != null && System.nanoTime() - since > PATIENCE * plan.logInterval().toNanos()) {
       alarm.failed(ArchiveAlarm.Work.LOG, new IOException(archive + " does not answer"));
     }
+    progress.check(member.views().state().appliedIndex() > 0, System.nanoTime());
   }
 
   private void look(boolean last) throws InterruptedException {
@@ -241,6 +244,7 @@ public final class Archiver {
         giveUpPart();
         // The snapshots are the work of another member now.
         alarm.succeeded(ArchiveAlarm.Work.SNAPSHOT);
+        alarm.succeeded(ArchiveAlarm.Work.REMOVAL);
         others.handOver();
       }
       alarm.succeeded(ArchiveAlarm.Work.LOG);
@@ -268,7 +272,7 @@ public final class Archiver {
       standsIn = standIn.isNeeded(promises, System.nanoTime());
       if (news.isPresent()) {
         archivedIndex = news.get().getIndex();
-        metrics.archived(news.get().getTimeMillis());
+        progress.archived(news.get().getTimeMillis());
       }
     }
     return standsIn;
@@ -340,7 +344,7 @@ public final class Archiver {
     partBytes = 0;
     looksAtGap = 0;
     archivedIndex = open.complete().getIndex();
-    metrics.archived(open.complete().getTimeMillis());
+    progress.archived(open.complete().getTimeMillis());
   }
 
   private void giveUpPart() {

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Old files are removed before a snapshot as well as after it, so that a full target recovers.
  *
+ * <p>A second task reports a snapshot that is overdue, because a call of the target may hang.
+ *
  * <p>A snapshot waits for a linearizable read. A member that is cut off, or has not caught up,
  * would otherwise displace good snapshots by old or empty ones.
  *
@@ -38,7 +40,11 @@ public final class ScheduledSnapshots {
   /** Least pause after a failure, as a multiple of the time that the attempt has taken. */
   private static final int PAUSE_FACTOR = 3;
 
+  /** A removal may read a whole snapshot, so the pause after its failures doubles up to this. */
+  private static final Duration REMOVAL_PAUSE_MAX = Duration.ofHours(1);
+
   private final BackupPlan plan;
+  private final SnapshotDeadline deadline;
   private final SnapshotLayout layout;
   private final Function<Duration, CompletableFuture<?>> linearizableRead;
   private final InstantSource clock;
@@ -49,6 +55,8 @@ public final class ScheduledSnapshots {
   private @Nullable Location known;
   private Instant next = Instant.MIN;
   private Instant nextRemoval = Instant.MIN;
+  // The pause after the last removal if it has failed; otherwise zero.
+  private Duration removalPause = Duration.ZERO;
   // The latest time that the clock has shown since it was last set back.
   private Instant latest = Instant.MIN;
   // Beginning of a wait for a linearizable read that has not been reported; null without one.
@@ -67,6 +75,7 @@ public final class ScheduledSnapshots {
       Function<Duration, CompletableFuture<?>> linearizableRead,
       InstantSource clock) {
     this.plan = plan;
+    deadline = new SnapshotDeadline(plan);
     this.layout = layout;
     this.linearizableRead = linearizableRead;
     this.clock = clock;
@@ -75,6 +84,7 @@ public final class ScheduledSnapshots {
 
   /** Starts the task. */
   public void start(TaskScope scope) {
+    scope.forkEvery("snapshot-deadline", SnapshotDeadline.CHECK_INTERVAL, this::reportIfOverdue);
     // A platform thread, because calls of the engine and the file system take long.
     scope.forkPlatformRetrying(
         plan.isArchive() ? "archive-snapshots" : "snapshots",
@@ -84,6 +94,17 @@ public final class ScheduledSnapshots {
             TaskScope.pause(TICK.toNanos());
           }
         });
+  }
+
+  private void reportIfOverdue() {
+    Instant now = clock.instant();
+    deadline
+        .overdue(now, System.nanoTime())
+        .ifPresent(
+            late ->
+                layout.failed(
+                    new IOException("a snapshot has been due for " + late.toSeconds() + " s"),
+                    now));
   }
 
   private void look() throws InterruptedException {
@@ -96,11 +117,12 @@ public final class ScheduledSnapshots {
       latest = now;
     }
     latest = now.isAfter(latest) ? now : latest;
-    if (layout.needsRoom() && !now.isBefore(nextRemoval)) {
-      layout.removeOld(now);
-      nextRemoval = clock.instant().plus(retry);
-    }
     Optional<Location> folder = layout.folder();
+    deadline.setResponsible(folder.isPresent());
+    if ((layout.needsRoom() || (folder.isPresent() && removalPause.isPositive()))
+        && !now.isBefore(nextRemoval)) {
+      removeOld(now);
+    }
     if (folder.isPresent() && known != null && !folder.get().equals(known)) {
       next = now;
     }
@@ -108,6 +130,22 @@ public final class ScheduledSnapshots {
       known = folder.get();
       saveIfDue(now);
     }
+  }
+
+  private void removeOld(Instant now) {
+    if (layout.removeOld(now)) {
+      removalPause = Duration.ZERO;
+    } else if (removalPause.isZero() || layout.needsRoom()) {
+      removalPause = retry;
+    } else {
+      removalPause = Collections.min(List.of(removalPause.multipliedBy(2), REMOVAL_PAUSE_MAX));
+    }
+    nextRemoval = clock.instant().plus(removalPause.isZero() ? retry : removalPause);
+  }
+
+  private void nothingDue() {
+    deadline.met(next, Duration.ZERO);
+    layout.nothingDue();
   }
 
   private void saveIfDue(Instant now) throws InterruptedException {
@@ -118,19 +156,20 @@ public final class ScheduledSnapshots {
         next = layout.newest(now).map(plan::snapshotAfter).orElse(now);
       }
       if (now.isBefore(next)) {
-        layout.nothingDue();
+        nothingDue();
       } else if (isCurrent(now)) {
         // A store that was not current may not have known its history.
         next = layout.newest(now).map(plan::snapshotAfter).orElse(now);
         if (now.isBefore(next)) {
-          layout.nothingDue();
+          nothingDue();
           return;
         }
-        layout.removeOld(now);
+        removeOld(now);
         Instant begun = clock.instant();
         save(begun);
         next = plan.snapshotAfter(begun);
-        layout.removeOld(begun);
+        deadline.met(next, Duration.ofNanos(System.nanoTime() - started));
+        removeOld(begun);
       }
     } catch (IOException | RuntimeException e) {
       if (Thread.interrupted()) {
@@ -140,6 +179,7 @@ public final class ScheduledSnapshots {
           Duration.ofNanos(
               Math.max(retry.toNanos(), retries.pauseNanos(System.nanoTime() - started)));
       next = Collections.min(List.of(now.plus(pause), plan.snapshotAfter(now)));
+      deadline.failureReported();
       layout.failed(e instanceof IOException io ? io : new IOException(e.getMessage(), e), next);
     }
   }

@@ -52,6 +52,11 @@ public final class SnapshotFiles implements SnapshotLayout {
   private final NodeMetrics metrics;
   private boolean saved;
   private boolean strangerReported;
+  // Of the newest snapshot; 0 without one.
+  private long newestBytes;
+  private long newestMillis;
+  private boolean removalFailed;
+  private volatile boolean saveFailed;
 
   /** Creates the layout in the target of a plan. */
   public SnapshotFiles(BackupPlan plan, Source member, NodeMetrics metrics) {
@@ -92,9 +97,26 @@ public final class SnapshotFiles implements SnapshotLayout {
     folder.removeUnfinished();
     Optional<SnapshotFolder.Saved> newest = folder.newest(now);
     if (!saved) {
-      newest.ifPresent(file -> metrics.newestSnapshot(file.bytes(), file.time().toEpochMilli()));
+      newest
+          .filter(file -> file.time().toEpochMilli() != newestMillis)
+          .ifPresent(file -> announce(file.bytes(), file.time()));
     }
     return newest.map(SnapshotFolder.Saved::time);
+  }
+
+  private void announce(long bytes, Instant time) {
+    newestBytes = bytes;
+    newestMillis = time.toEpochMilli();
+    saveFailed = false;
+    metrics.newestSnapshot(newestBytes, newestMillis);
+  }
+
+  @Override
+  public void nothingDue() {
+    saveFailed = false;
+    if (!removalFailed) {
+      metrics.newestSnapshot(newestBytes, newestMillis);
+    }
   }
 
   @Override
@@ -112,7 +134,7 @@ public final class SnapshotFiles implements SnapshotLayout {
     long bytes =
         folder.find(now).orElseThrow(() -> new NoSuchFileException(file.toString())).bytes();
     saved = true;
-    metrics.newestSnapshot(bytes, now.toEpochMilli());
+    announce(bytes, now);
     metrics.snapshotSaved(file.toString());
     LogLine.info(LOG)
         .addKeyValue("file", file)
@@ -135,18 +157,26 @@ public final class SnapshotFiles implements SnapshotLayout {
   }
 
   @Override
-  public void removeOld(Instant now) {
+  public boolean removeOld(Instant now) {
     try {
       long revision = member.revision().getAsLong();
       folder.keep(plan.kept(), revision, now);
       folder.removeDeparted(member.departed(), plan, revision, now);
+      if (removalFailed && !saveFailed) {
+        metrics.newestSnapshot(newestBytes, newestMillis);
+      }
+      removalFailed = false;
+      return true;
     } catch (IOException e) {
       if (!Thread.currentThread().isInterrupted()) {
+        removalFailed = true;
+        metrics.snapshotFailed("old snapshots not deleted: " + FileErrors.describe(e));
         LogLine.warn(LOG)
             .addKeyValue("directory", folder.directory())
             .addKeyValue("because", FileErrors.describe(e))
-            .log("old snapshots not deleted; the next snapshot tries again");
+            .log("old snapshots not deleted; it is tried again");
       }
+      return false;
     }
   }
 
@@ -158,6 +188,7 @@ public final class SnapshotFiles implements SnapshotLayout {
   @Override
   public void failed(IOException cause, Instant nextTry) {
     String reason = FileErrors.describe(cause);
+    saveFailed = true;
     metrics.snapshotFailed(reason);
     LogLine.warn(LOG)
         .addKeyValue("directory", folder.directory())

@@ -26,8 +26,8 @@ public interface SnapshotLayout {
   /** Saves a snapshot, durably. */
   void save(Instant now) throws IOException;
 
-  /** Removes what is beyond the retention. Reports its own failures. */
-  void removeOld(Instant now);
+  /** Removes what is beyond the retention. Returns false after a failure, which it reports. */
+  boolean removeOld(Instant now);
 
   /** Returns true while another task cannot write to the target, which may be full. */
   boolean needsRoom();
@@ -35,6 +35,6 @@ public interface SnapshotLayout {
   /** Reports that the target has a recent snapshot, so that an earlier failure is over. */
   default void nothingDue() {}
 
-  /** Reports that a snapshot was not saved. */
+  /** Reports that a snapshot was not saved. Thread-safe. */
   void failed(IOException cause, Instant nextTry);
 }

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -124,6 +125,32 @@ final class ArchiveSnapshotsTest {
     ArchiveSeries current = series(10, 100, 200);
     layout(current).removeOld(Instant.ofEpochMilli(200));
     assertEquals(List.of(current), ArchiveSeries.in(Location.of(archive)));
+  }
+
+  @Test
+  void oldFilesThatStayRaiseTheAlarmUntilTheyGo() throws IOException {
+    ArchiveSeries series = series(1, 10, 20, 30, 40);
+    Path base = archive.resolve(series.files().snapshots().get(1).path().path());
+    byte[] intact = Files.readAllBytes(base);
+    Files.writeString(base, "damage", StandardOpenOption.APPEND);
+    assertFalse(layout(series).removeOld(Instant.ofEpochMilli(40)));
+    assertEquals(List.of(true), figures.archiveFailures());
+    Files.write(base, intact);
+    assertTrue(layout(series).removeOld(Instant.ofEpochMilli(40)));
+    assertEquals(List.of(true, false), figures.archiveFailures());
+  }
+
+  @Test
+  void aLogThatDoesNotAdvanceRaisesTheAlarmWithoutAFailure() {
+    var progress = new ArchiveProgress(Duration.ofSeconds(10), alarm, figures);
+    long start = System.nanoTime();
+    progress.check(false, start + TimeUnit.SECONDS.toNanos(1000));
+    progress.check(true, start + TimeUnit.SECONDS.toNanos(1090));
+    assertEquals(List.of(), figures.archiveFailures());
+    progress.check(true, start + TimeUnit.SECONDS.toNanos(1091));
+    assertEquals(List.of(true), figures.archiveFailures());
+    progress.archived(1);
+    assertEquals(List.of(true, false), figures.archiveFailures());
   }
 
   @Test

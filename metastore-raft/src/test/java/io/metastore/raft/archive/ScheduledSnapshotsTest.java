@@ -50,15 +50,18 @@ final class ScheduledSnapshotsTest {
     private final AtomicInteger failures = new AtomicInteger();
     private volatile long newestMillis;
     private volatile long settledMillis;
+    private volatile boolean failing;
 
     @Override
     public void newestSnapshot(long bytes, long timeMillis) {
       newestMillis = timeMillis;
+      failing = false;
     }
 
     @Override
     public void snapshotFailed(String reason) {
       failures.incrementAndGet();
+      failing = true;
     }
 
     Optional<Instant> newest() {
@@ -175,7 +178,7 @@ final class ScheduledSnapshotsTest {
   }
 
   @Test
-  void aFileOfAReplacedInstanceThatCannotBeDeletedFailsNoSnapshot() throws Exception {
+  void aFileThatCannotBeDeletedIsAFailureUntilItGoesAndStopsNoSnapshot() throws Exception {
     Path unfinished = temp.resolve("gone-0123abcd-20261201T170000Z.snapshot.1.part");
     Files.createDirectories(unfinished.resolve("held"));
     Files.setLastModifiedTime(unfinished, FileTime.fromMillis(0));
@@ -183,7 +186,12 @@ final class ScheduledSnapshotsTest {
       awaitNewest(snapshots, START);
       now = START.plus(HOUR);
       awaitNewest(snapshots, now);
-      assertEquals(0, snapshots.failures());
+      Await.until("the failure", () -> snapshots.failing);
+      Files.delete(unfinished.resolve("held"));
+      Files.setLastModifiedTime(unfinished, FileTime.fromMillis(0));
+      now = now.plus(HOUR.dividedBy(2));
+      Await.until("its end before the next snapshot", () -> !snapshots.failing);
+      assertEquals(Optional.of(START.plus(HOUR)), snapshots.newest());
     }
   }
 

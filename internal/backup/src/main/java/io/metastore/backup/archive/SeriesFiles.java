@@ -1,6 +1,7 @@
 package io.metastore.backup.archive;
 
 import io.metastore.api.backup.BackupTarget;
+import io.metastore.api.backup.ColdFileException;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.file.FileCopier;
@@ -46,11 +47,13 @@ public record SeriesFiles(
 
   /** Snapshot of the store after an entry. */
   public record Snapshot(long index, Location path) {
-    /** Opens the file; empty if its beginning is damaged, or it has just been removed. */
+    /**
+     * Opens the file; empty if its beginning is damaged, or it is in cold storage or just removed.
+     */
     Optional<BackupFile> open() throws IOException {
       try {
         return Optional.of(BackupFile.open(path));
-      } catch (BackupException | NoSuchFileException e) {
+      } catch (BackupException | ColdFileException | NoSuchFileException e) {
         // A check of the archive reports it, and another snapshot is made in time.
         return Optional.empty();
       }

@@ -1,5 +1,6 @@
 package io.metastore.backup.file;
 
+import io.metastore.api.backup.ColdFileException;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.checkpoint.CheckpointFolder;
 import io.metastore.backup.location.Location;
@@ -54,7 +55,7 @@ public final class FileCopier {
   /**
    * Reads a file of a series.
    *
-   * @throws BackupException if it is damaged or missing
+   * @throws BackupException if it is damaged, missing or in cold storage
    */
   public void readShared(Location file, CheckpointEntry entry, Receiver receiver)
       throws IOException {
@@ -72,6 +73,8 @@ public final class FileCopier {
     } catch (NoSuchFileException e) {
       throw new BackupException(
           file + " is missing; a snapshot needs the other files of its series", e);
+    } catch (ColdFileException e) {
+      throw new BackupException(String.valueOf(e.getMessage()), e);
     }
   }
 

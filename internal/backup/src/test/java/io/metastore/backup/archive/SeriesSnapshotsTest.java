@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -112,6 +113,19 @@ final class SeriesSnapshotsTest {
     assertEquals(3, sent(2, "ccc", "aaa", "aaa"));
     assertEquals(List.of("aaa", "bbb", ""), unpacked(BackupFile.open(snapshot(0))));
     assertEquals(List.of("ccc", "aaa", "aaa"), unpacked(BackupFile.open(snapshot(1))));
+  }
+
+  @Test
+  void filesInColdStorageAreSentAgain() throws IOException {
+    sent(1, "aaa", "bbb");
+    Set<String> cold = new HashSet<>(Set.of(snapshot(0).path()));
+    shared().values().forEach(file -> cold.add(series.name() + "/" + file.getFileName()));
+    var target = new ColdTarget(Location.of(archive).target(), cold);
+    series = ArchiveSeries.in(new Location(target, "")).getFirst();
+    assertEquals(4, sent(2, "aaa", "c"));
+    assertEquals(1, damage.size());
+    assertEquals(List.of("aaa", "c"), unpacked(BackupFile.open(snapshot(1))));
+    assertEquals(Set.of("aaa", "bbb", "c"), shared().keySet());
   }
 
   @Test

@@ -137,7 +137,8 @@ public interface NodeMetrics {
 
   /**
    * Called with the newest snapshot file that this member has saved on its schedule. The first call
-   * comes at the start of a member with such a schedule.
+   * comes at the start of a member with such a schedule. Each call ends a {@linkplain
+   * #snapshotFailed failure}.
    *
    * @param timeMillis when the snapshot was begun; 0 if there is none
    */
@@ -146,6 +147,6 @@ public interface NodeMetrics {
   /** Called when this member has saved a snapshot file on its schedule. */
   default void snapshotSaved(String file) {}
 
-  /** Called when this member could not save such a file. */
+  /** Called when this member could not save such a file in time, or could not delete old ones. */
   default void snapshotFailed(String reason) {}
 }

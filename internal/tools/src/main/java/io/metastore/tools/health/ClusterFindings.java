@@ -311,7 +311,7 @@ public final class ClusterFindings {
       found.add(
           new Finding(
               false,
-              "Member " + name + " cannot save a snapshot",
+              "Member " + name + " cannot save a snapshot in time, or cannot delete old ones",
               "Its log has the reason. Check --snapshot-dir."));
     } else if (snapshots.getAgeSeconds() > BACKUP_AGE_MAX.toSeconds()) {
       found.add(
@@ -326,7 +326,9 @@ public final class ClusterFindings {
       found.add(
           new Finding(
               false,
-              "Member " + name + " cannot write to the archive",
+              "Member "
+                  + name
+                  + " cannot write to the archive in time, or cannot delete its old files",
               "Its log has the reason. Check --archive-dir, and that no other cluster uses it."));
     }
   }

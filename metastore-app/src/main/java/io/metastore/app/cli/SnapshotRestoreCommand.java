@@ -1,5 +1,6 @@
 package io.metastore.app.cli;
 
+import io.metastore.tools.ExitCodes;
 import io.metastore.app.audit.AuditLine;
 import io.metastore.app.audit.AuditLog;
 import io.metastore.app.audit.AuditWriter;
@@ -193,7 +194,9 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
       return 0;
     } catch (StartException e) {
       spec.commandLine().getErr().println("metastore: " + config.describe(e));
-      return CommandLineInterface.exitCode(e);
+      return e.kind() == StartException.Kind.UNAVAILABLE
+          ? ExitCodes.FAILED
+          : CommandLineInterface.exitCode(e);
     } finally {
       Object read =
           pipe.isPresent()

@@ -121,7 +121,7 @@ public record MemberRestore(
    *     all revisions before are compacted, so that clients that have seen later revisions than the
    *     backup has notice the restore
    * @throws StartException if the directory or the engine cannot be used, or the disk fails
-   * @throws BackupException if the backup is damaged, or cannot be read
+   * @throws BackupException if the backup is damaged
    */
   public Restored run(BackupSource backup, long bump) throws StartException, BackupException {
     BackupHeader header = header(backup.header(), bump, version(backup.header()));
@@ -170,7 +170,7 @@ public record MemberRestore(
    * @param point must be within the series' coverage
    * @param bump as for a backup
    * @throws StartException if the directory or the engine cannot be used, or the disk fails
-   * @throws BackupException if the archive is damaged, or cannot be read
+   * @throws BackupException if the archive is damaged
    */
   public Restored run(ArchiveSeries series, RestorePoint point, long bump)
       throws StartException, BackupException {
@@ -222,7 +222,7 @@ public record MemberRestore(
   private Restored run(Filling filling) throws StartException, BackupException {
     try (RestoredDirectory directory =
         RestoredDirectory.begin(dataDirectory, logDirectory.orElse(null))) {
-      Filled filled = fill(directory, filling);
+      Filled filled = filling.fill(directory);
       directory.complete(
           found(directory, filled),
           ClusterVersion.of(filled.header().getVersion().getNumber()).orElseThrow());
@@ -233,21 +233,12 @@ public record MemberRestore(
     } catch (StorageException e) {
       throw engine.unusable(e);
     } catch (IOException e) {
+      // A remote target names its address in each failure, and no local path has that form.
+      if (String.valueOf(e.getMessage()).contains("://")) {
+        throw StartException.unavailable(FileErrors.describe(e));
+      }
       throw new StartException(
           FileErrors.kind(e), "data-dir", dataDirectory.toString(), FileErrors.describe(e), e);
-    }
-  }
-
-  /** This step reads the backup, so only a full or failing disk is laid on the data directory. */
-  private static Filled fill(RestoredDirectory directory, Filling filling)
-      throws IOException, StartException {
-    try {
-      return filling.fill(directory);
-    } catch (IOException e) {
-      if (e instanceof BackupException || FileErrors.kind(e) == StartException.Kind.DISK) {
-        throw e;
-      }
-      throw new BackupException(FileErrors.describe(e), e);
     }
   }
 

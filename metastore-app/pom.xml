@@ -236,6 +236,27 @@
             </configuration>
           </execution>
           <execution>
+            <!-- For PublishedUpdaterIT. It is not shipped. -->
+            <id>published-updater</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <skip>${quick}</skip>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.ratis</groupId>
+                  <artifactId>ratis-server</artifactId>
+                  <version>${ratis.version}</version>
+                  <includes>**/StateMachineUpdater*.class</includes>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/published-updater</outputDirectory>
+              <overWriteReleases>true</overWriteReleases>
+            </configuration>
+          </execution>
+          <execution>
             <!-- No dependency, because only the distribution has this library. -->
             <id>crypto-library</id>
             <phase>prepare-package</phase>

@@ -3,6 +3,7 @@ package io.metastore.api;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
+import io.metastore.api.host.Backoff;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ final class CacheFeed {
   private @Nullable CacheProbe awaited;
   // The cache's revision at the last probe if that probe found changes; otherwise -1.
   private long behindAt = -1;
-  private Backoff backoff = Backoff.forOutage();
+  private final Backoff backoff = Backoff.forOutage();
   // True from the warning that the cache is out of touch until it is in touch again.
   private boolean warned;
 
@@ -344,7 +345,7 @@ final class CacheFeed {
     confirmedNanos = probe.askedNanos();
     awaited = null;
     failure = null;
-    backoff = Backoff.forOutage();
+    backoff.reset();
     reportContact();
   }
 }

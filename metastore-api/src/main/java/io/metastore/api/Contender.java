@@ -4,6 +4,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnknownOutcomeException;
+import io.metastore.api.host.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

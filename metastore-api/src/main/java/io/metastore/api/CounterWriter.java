@@ -1,6 +1,7 @@
 package io.metastore.api;
 
 import io.metastore.api.Additions.Addition;
+import io.metastore.api.host.Backoff;
 import io.metastore.api.host.TaskErrors;
 import java.util.ArrayList;
 import java.util.List;

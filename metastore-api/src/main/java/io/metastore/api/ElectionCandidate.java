@@ -1,6 +1,7 @@
 package io.metastore.api;
 
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.host.Backoff;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

@@ -3,6 +3,7 @@ package io.metastore.api;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.host.Backoff;
 import io.metastore.api.host.CheckReturnValue;
 import io.metastore.api.host.TaskErrors;
 import java.time.Duration;

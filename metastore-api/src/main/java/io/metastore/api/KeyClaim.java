@@ -3,6 +3,7 @@ package io.metastore.api;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
+import io.metastore.api.host.Backoff;
 import io.metastore.api.host.TaskErrors;
 import java.util.ArrayList;
 import java.util.HashMap;

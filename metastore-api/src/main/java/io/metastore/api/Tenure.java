@@ -2,6 +2,7 @@ package io.metastore.api;
 
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.host.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

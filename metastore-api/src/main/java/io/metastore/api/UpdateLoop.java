@@ -4,6 +4,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
+import io.metastore.api.host.Backoff;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;

@@ -13,9 +13,9 @@ import io.metastore.core.fair.SlowReaders;
 import io.metastore.core.lease.DecisionReview;
 import io.metastore.core.lease.LeaseExpirer;
 import io.metastore.core.lease.LeaseRenewer;
+import io.metastore.core.task.Chore;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
-import io.metastore.core.task.Ticks;
 import io.metastore.core.watch.WatchHub;
 import io.metastore.core.watch.WatchHubOptions;
 import io.metastore.raft.lifecycle.Readiness;
@@ -105,7 +105,7 @@ final class ClientServices {
 
   /** Forks the tasks. The log must be running. */
   void start(TaskScope scope) {
-    scope.forkRetrying("replies", Ticks.every(SlowReaders.CHECK_INTERVAL, readers.replies::tick));
+    scope.forkRetrying("replies", Chore.atTicks(SlowReaders.CHECK_INTERVAL, readers.replies::tick));
     watches.start(scope);
     // A platform thread: at the start of a leadership it reads all leases from the engine.
     scope.forkPlatformRetrying("lease-expirer", leaseExpirer::run);

@@ -32,7 +32,6 @@ final class NodeLogListener implements LogListener {
   private final Membership membership;
   private final PeerService service;
   private final StoreReplacement replacement;
-  private final Runnable leadershipChanged;
   private final Consumer<Throwable> failed;
   private volatile boolean closing;
 
@@ -47,14 +46,12 @@ final class NodeLogListener implements LogListener {
       Membership membership,
       PeerService service,
       StoreReplacement replacement,
-      Runnable leadershipChanged,
       Consumer<Throwable> failed) {
     this.options = options;
     this.directory = directory;
     this.membership = membership;
     this.service = service;
     this.replacement = replacement;
-    this.leadershipChanged = leadershipChanged;
     this.failed = failed;
   }
 
@@ -93,11 +90,6 @@ final class NodeLogListener implements LogListener {
         .addKeyValue("name", options.member().name())
         .addKeyValue("leader", MemberIds.hex(leader))
         .log("leader elected");
-  }
-
-  @Override
-  public void leadershipChanged() {
-    leadershipChanged.run();
   }
 
   @Override

@@ -122,6 +122,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
     clients =
         new ClientServices(
             options, memory, views, readers, replication, upkeep.maintenance(), timer);
+    replication.log().onChange(clients.leaseExpirer()::wake);
     ApplyListeners listeners = clients.listeners(upkeep.listeners(), this::clusterChanged);
     stateMachine = StateMachine.of(engine, views, replication.proposer(), listeners, memory);
     applyLoop = new ApplyLoop(stateMachine, upkeep.flusher(), options.metrics());
@@ -155,7 +156,6 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
             replication.membership(),
             newPeerService(),
             replacement,
-            clients.leaseExpirer()::wake,
             lifecycle::fail);
     Runnable forkTasks =
         () -> {

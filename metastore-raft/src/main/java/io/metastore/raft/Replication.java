@@ -140,6 +140,7 @@ final class Replication {
     ClusterLog cluster = new RatisMembership(ratis);
     membership =
         new Membership(options, directory.identity(), cluster, consensus, views, peers, timer);
+    log.onChange(membership::changed);
     archiver = start.backups().archive().map(this::newArchiver).orElse(null);
   }
 
@@ -218,7 +219,6 @@ final class Replication {
   }
 
   private void startPeerTasks(TaskScope scope) {
-    scope.forkRetrying("deposed-leaders", log::abandonDeposedLoop);
     scope.forkRetrying("cluster-clock", () -> clock.run(peers, this::timekeepers, log::status));
     long self = directory.identity().memberId();
     var urls =

@@ -1,10 +1,10 @@
 package io.metastore.client;
 
-import com.google.common.collect.Comparators;
 import io.grpc.Status;
 import io.metastore.api.Watch;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.host.Backoff;
 import io.metastore.core.message.Event;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.ResponseHeader;
@@ -34,8 +34,6 @@ import org.jspecify.annotations.Nullable;
  * from the store's history. Thread-safe; all work is done on the event loop.
  */
 final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
-  private static final Duration RETRY_FIRST = Duration.ofMillis(20);
-  private static final Duration RETRY_MAX = Duration.ofSeconds(1);
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
   private final ClusterConnection connection;
@@ -52,7 +50,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
   // The fields below belong to the event loop.
   private WatchCreateRequest create = WatchCreateRequest.getDefaultInstance();
   private @Nullable StreamUse stream;
-  private Duration retry = RETRY_FIRST;
+  private final Backoff retry = Backoff.forOutage();
   private WatchPosition position = new WatchPosition(0);
   // True from the failure or the move of a stream until the next stream is accepted.
   private boolean broken;
@@ -181,8 +179,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
       dropStream();
       obstacle = reason;
       broken |= position.startRevision() > 0;
-      timer.set(retry, this::open);
-      retry = Comparators.min(retry.multipliedBy(2), RETRY_MAX);
+      timer.set(retry.next(), this::open);
     }
   }
 
@@ -373,7 +370,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
     }
 
     private void deliver(WatchResponse response) {
-      retry = RETRY_FIRST;
+      retry.reset();
       withinResponse = response.getFragment();
       WatchPosition.withoutEventsBefore(wantedFrom, response)
           .ifPresent(

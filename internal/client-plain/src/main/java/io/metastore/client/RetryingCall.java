@@ -1,6 +1,5 @@
 package io.metastore.client;
 
-import com.google.common.collect.Comparators;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -13,6 +12,7 @@ import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
+import io.metastore.api.host.Backoff;
 import io.metastore.core.task.Failures;
 import io.metastore.protocol.Call;
 import io.metastore.protocol.typed.RestoreHeader;
@@ -55,7 +55,7 @@ final class RetryingCall<Q extends Message, R extends Message> implements Endpoi
 
   // The fields below belong to the event loop.
   private final Map<EndpointChannel, Attempt> attempts = new HashMap<>();
-  private Duration retry = RETRY_FIRST;
+  private final Backoff backoff = new Backoff(RETRY_FIRST, RETRY_MAX);
   // The endpoint that has refused a token last. Tokens expire on each member separately.
   private @Nullable EndpointChannel refusedToken;
 
@@ -168,13 +168,13 @@ final class RetryingCall<Q extends Message, R extends Message> implements Endpoi
     }
     boolean turnedAway = connection.hasAlternatives() && StatusErrors.isTurnedAway(status);
     boolean lost = StatusErrors.isReset(status) || StatusErrors.isConnectionLost(status);
+    Duration retry = backoff.next();
     if (needsLogin(failed, status)) {
       refusedToken = failed.endpoint;
       attemptWith(connection.session().orElseThrow().tokenAfter(failed.token));
     } else if ((turnedAway || (lost && (!failed.sent || idempotent)))
         && deadline.timeRemaining(TimeUnit.NANOSECONDS) > retry.toNanos()) {
       retryTimer.set(retry, this::attempt);
-      retry = Comparators.min(retry.multipliedBy(2), RETRY_MAX);
     } else if (status.getCode() == Status.Code.UNIMPLEMENTED && method.isOptional()) {
       answer.completeExceptionally(MetastoreException.of(ErrorCode.NOT_CAPABLE));
     } else if (attempts.isEmpty() || !memberFailed) {

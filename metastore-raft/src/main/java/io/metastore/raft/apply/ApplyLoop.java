@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commit stage, and the only writer of the engine. It takes the committed entries from the log
- * itself, so a slow store leaves them there. Maintenance comes through a queue, and takes turns
+ * The commit stage, and the only writer of the engine. It takes one batch of commits at a time, so
+ * a slow store leaves the others in the log. Maintenance comes through a queue, and takes turns
  * with the commits. The thread in {@link #run} is called the apply thread.
  *
  * <p>Thread-safe.
@@ -36,6 +36,7 @@ public final class ApplyLoop implements AutoCloseable {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   // Null until the log runs.
   private volatile @Nullable CommittedLog log;
+  private volatile @Nullable Thread applyThread;
   // Size of the commits that are being applied.
   private volatile long commitBytes;
 
@@ -54,6 +55,7 @@ public final class ApplyLoop implements AutoCloseable {
    * Runs the stage until it is closed. Any failure ends it, because the store may be half changed.
    */
   public void run() throws IOException, InterruptedException {
+    applyThread = Thread.currentThread();
     Consumer<Throwable> endAgain = failure -> end();
     try {
       boolean last = false;
@@ -161,6 +163,11 @@ public final class ApplyLoop implements AutoCloseable {
           action.run();
           return false;
         });
+  }
+
+  /** Returns true for the thread that runs the stage. */
+  public boolean isApplyThread() {
+    return Thread.currentThread().equals(applyThread);
   }
 
   /** Returns the size of the commits that are being applied. */

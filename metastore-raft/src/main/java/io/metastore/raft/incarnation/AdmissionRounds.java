@@ -1,5 +1,6 @@
 package io.metastore.raft.incarnation;
 
+import io.metastore.api.host.Backoff;
 import io.metastore.core.message.IncarnationState;
 import io.metastore.core.message.Introduction;
 import io.metastore.core.message.LogStanding;
@@ -158,7 +159,8 @@ public final class AdmissionRounds {
     }
     long begun = System.nanoTime();
     PeerPoll poll = new PeerPoll(identity.name(), WAITING_FOR);
-    for (Duration pause = PAUSE; ; pause = PeerPoll.twice(pause, PAUSE_MAX)) {
+    Backoff pauses = new Backoff(PAUSE, PAUSE_MAX);
+    for (Duration pause = pauses.next(); ; pause = pauses.next()) {
       wake.drainPermits();
       // A silent member delays each round by this time, so the first rounds are short.
       long patience =

@@ -1,5 +1,6 @@
 package io.metastore.raft.join;
 
+import io.metastore.api.host.Backoff;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import java.io.IOException;
@@ -30,7 +31,7 @@ public final class PeerPoll {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private static final Duration TIMEOUT_MAX = Duration.ofSeconds(30);
-  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final Duration PAUSE = Duration.ofMillis(100);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
   private static final Duration LINE_INTERVAL = Duration.ofSeconds(3);
   private static final Duration LINE_INTERVAL_MAX = Duration.ofMinutes(5);
@@ -54,8 +55,8 @@ public final class PeerPoll {
   // Results of the last attempts, by member.
   private final Map<String, String> failures = new ConcurrentHashMap<>();
   // Only the caller's thread uses these two.
-  private Duration lineInterval = LINE_INTERVAL;
-  private long lineDueNanos = begunNanos + LINE_INTERVAL.toNanos();
+  private final Backoff lines = new Backoff(LINE_INTERVAL, LINE_INTERVAL_MAX);
+  private long lineDueNanos = begunNanos + lines.next().toNanos();
 
   /**
    * Creates a poll.
@@ -98,26 +99,23 @@ public final class PeerPoll {
           .addKeyValue("waited-s", TimeUnit.NANOSECONDS.toSeconds(now - begunNanos))
           .addKeyValue("answers", new TreeMap<>(answers))
           .log("still waiting for " + waitingFor);
-      lineInterval = twice(lineInterval, LINE_INTERVAL_MAX);
-      lineDueNanos = now + lineInterval.toNanos();
+      lineDueNanos = now + lines.next().toNanos();
     }
   }
 
   private <T> void repeat(String member, Question<T> question, CompletableFuture<T> answer)
       throws InterruptedException {
-    Duration timeout = TIMEOUT;
-    Duration pause = PAUSE;
+    Backoff timeouts = new Backoff(TIMEOUT, TIMEOUT_MAX);
+    Backoff pauses = new Backoff(PAUSE, PAUSE_MAX);
     do {
       try {
         question
-            .ask(timeout)
+            .ask(timeouts.next())
             .ifPresentOrElse(answer::complete, () -> failures.put(member, "not yet"));
       } catch (IOException | ExecutionException | TimeoutException e) {
         failures.put(member, reason(e));
       }
-      timeout = twice(timeout, TIMEOUT_MAX);
-      pause = twice(pause, PAUSE_MAX);
-    } while (!isDoneWithin(answer, pause));
+    } while (!isDoneWithin(answer, pauses.next()));
   }
 
   /** Returns the message of the root cause. */
@@ -139,11 +137,5 @@ public final class PeerPoll {
       return true;
     }
     return true;
-  }
-
-  /** Returns the next step of a back-off. */
-  public static Duration twice(Duration duration, Duration max) {
-    Duration doubled = duration.multipliedBy(2);
-    return doubled.compareTo(max) < 0 ? doubled : max;
   }
 }

@@ -23,9 +23,6 @@ public interface LogListener {
   /** Called when there is a new leader. */
   void leaderChanged(long leader);
 
-  /** Called when this member may have gained or lost the leadership. */
-  void leadershipChanged();
-
   /** Called when the log's disk failed. The node must stop. */
   void logFailed(Throwable cause);
 

@@ -26,8 +26,9 @@ public interface RaftLog {
   Appended append(byte[] group);
 
   /**
-   * Returns a future that completes when the leader next changes, or becomes ready. What has failed
-   * with a {@link RetryableException} may succeed then.
+   * Returns a future that completes at the next change of term, leader, role or configuration, and
+   * when this member becomes ready to lead. What has failed with a {@link RetryableException} may
+   * succeed then.
    */
   default CompletableFuture<Void> leaderChange() {
     return new CompletableFuture<>();

@@ -16,6 +16,7 @@ import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.quota.ContentSize;
 import io.metastore.core.quota.Quota;
+import io.metastore.core.task.Chore;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.task.Ticks;
 import io.metastore.protocol.logging.LogLine;
@@ -85,15 +86,19 @@ public final class StoreMaintenance {
     if (quota.bytes() > 0) {
       // A platform thread, because its scans are long native calls.
       scope.forkPlatformRetrying("content-size", () -> contents.run(quota));
-      scope.forkRetrying("quota", () -> watchQuota(leadsReplicas));
     }
     // A platform thread, because it searches the engine for old revisions.
     policy(options)
         .ifPresent(
             policy -> scope.forkPlatformRetrying("auto-compaction", () -> compactLoop(policy)));
-    if (options.disarmNoSpace() || instance) {
+    if (quota.bytes() > 0 || options.disarmNoSpace() || instance) {
       scope.forkRetrying(
-          "disarm", Ticks.every(ALARM_INTERVAL, () -> disarmIfBelowQuota(options.disarmNoSpace())));
+          "quota",
+          () ->
+              new Chore()
+                  .repeat(
+                      Ticks.untilNext(ALARM_INTERVAL),
+                      () -> watchQuota(options, leadsReplicas, instance)));
     }
   }
 
@@ -109,19 +114,17 @@ public final class StoreMaintenance {
   }
 
   private void compactLoop(AutoCompaction policy) throws InterruptedException {
-    TaskScope.pause(Math.min(policy.interval().toNanos(), FIRST_COMPACTION_CHECK.toNanos()));
-    while (true) {
-      compactIfDue(policy);
-      TaskScope.pause(policy.interval().toNanos());
-    }
+    long first = Math.min(policy.interval().toNanos(), FIRST_COMPACTION_CHECK.toNanos());
+    new Chore().repeat(first, () -> compactIfDue(policy));
   }
 
-  private void compactIfDue(AutoCompaction policy) throws InterruptedException {
+  private long compactIfDue(AutoCompaction policy) throws InterruptedException {
     OptionalLong due =
         policy.tick(views.state().revision(), consensus.get().isLeader(), System.nanoTime());
     if (due.isPresent()) {
       compact(policy, due.getAsLong());
     }
+    return policy.interval().toNanos();
   }
 
   private void compact(AutoCompaction policy, long compactRevision) throws InterruptedException {
@@ -143,16 +146,18 @@ public final class StoreMaintenance {
     }
   }
 
-  /** Checks the quota for the writes that come through replicas, which have no quota themselves. */
-  private void watchQuota(BooleanSupplier leadsReplicas) throws InterruptedException {
-    while (true) {
-      boolean leads = leadsReplicas.getAsBoolean();
-      if (leads) {
-        raiseIfAboveQuota();
-      }
-      // An idle member wakes at each tick of the longer interval anyway.
-      TaskScope.pause(Ticks.untilNext(leads ? QUOTA_INTERVAL : ALARM_INTERVAL));
+  private long watchQuota(
+      MaintenanceOptions options, BooleanSupplier leadsReplicas, boolean instance)
+      throws InterruptedException {
+    // The writes that come through replicas have met no quota.
+    boolean guardsReplicas = quota.bytes() > 0 && leadsReplicas.getAsBoolean();
+    if (guardsReplicas) {
+      raiseIfAboveQuota();
     }
+    if (options.disarmNoSpace() || instance) {
+      disarmIfBelowQuota(options.disarmNoSpace());
+    }
+    return Ticks.untilNext(guardsReplicas ? QUOTA_INTERVAL : ALARM_INTERVAL);
   }
 
   private void raiseIfAboveQuota() throws InterruptedException {

@@ -176,9 +176,7 @@ public final class Membership implements AutoCloseable {
     return calls.fork(timeout, deadline -> changes.execute(change, deadline));
   }
 
-  /**
-   * Reacts to a change of the table of members. The apply thread calls this when readers see it.
-   */
+  /** Reacts to a change of the table of members, or of the leader or configuration of the log. */
   public void changed() {
     own.wake();
     reconfigurer.wake();

@@ -10,7 +10,7 @@ import io.metastore.core.message.MemberCommand;
 import io.metastore.core.message.MemberPromoteRequest;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.mvcc.PublishedView;
-import io.metastore.core.task.Signals;
+import io.metastore.core.task.Chore;
 import io.metastore.core.task.Ticks;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
@@ -45,10 +44,7 @@ final class OwnMembership {
 
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
 
-  /**
-   * Pause once there is nothing to do. A change of the table ends it; this covers the log's
-   * configuration, which does not.
-   */
+  /** Pause once there is nothing to do. A change of the table or of the log's state ends it. */
   private static final Duration SETTLED_INTERVAL = Duration.ofSeconds(1);
 
   private static final Duration CALL_MAX = Duration.ofSeconds(2);
@@ -59,7 +55,7 @@ final class OwnMembership {
   private final PublishedViews views;
   private final Consensus consensus;
   private final UpgradeFacade upgrades;
-  private final Semaphore wake = new Signals();
+  private final Chore chore = new Chore();
 
   /** Creates the task without starting it. */
   OwnMembership(
@@ -77,9 +73,9 @@ final class OwnMembership {
     this.upgrades = upgrades;
   }
 
-  /** Ends the present pause, because the table of members has changed. */
+  /** Ends the present pause, because something has changed. */
   void wake() {
-    wake.release();
+    chore.wake();
   }
 
   /** Returns the founders, which are the members until the log has a table of them. */
@@ -131,14 +127,9 @@ final class OwnMembership {
    */
   void run(ConfigurationWaiter waiter, MemberFacade facade)
       throws InterruptedException, RemovedException {
-    boolean settled = false;
-    while (true) {
-      Duration rest = settled ? SETTLED_INTERVAL : LOOK_INTERVAL;
-      if (wake.tryAcquire(Ticks.untilNext(rest), TimeUnit.NANOSECONDS)) {
-        wake.drainPermits();
-      }
-      settled = update(waiter, facade);
-    }
+    chore.repeat(
+        Ticks.untilNext(LOOK_INTERVAL),
+        () -> Ticks.untilNext(update(waiter, facade) ? SETTLED_INTERVAL : LOOK_INTERVAL));
   }
 
   /** Returns true when there was nothing to do. */

@@ -4,7 +4,7 @@ import static io.metastore.raft.membership.LeaderTransfers.TRANSFER_MAX;
 
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.Member;
-import io.metastore.core.task.Signals;
+import io.metastore.core.task.Chore;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.task.Ticks;
 import io.metastore.protocol.logging.LogLine;
@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +51,9 @@ final class Reconfigurer {
   private final LeaderTransfers transfers;
   private final Set<Long> announced = ConcurrentHashMap.newKeySet();
   private final Semaphore turn = new Semaphore(1, /* fair= */ true);
-  private final Semaphore wake = new Signals();
+  private final Chore chore = new Chore();
+  // The task's: the check of the members for the next step; null while no step is due.
+  private MemberChecks.@Nullable HealthCheck round;
 
   /**
    * Creates a reconfigurer without starting it.
@@ -83,7 +85,7 @@ final class Reconfigurer {
 
   /** Ends the present pause, because something has changed. */
   void wake() {
-    wake.release();
+    chore.wake();
   }
 
   /** Runs steps while this member makes no other change of the table or the configuration. */
@@ -98,30 +100,31 @@ final class Reconfigurer {
 
   /** Runs until interrupted. */
   void run() throws InterruptedException {
-    Optional<MemberChecks.HealthCheck> round = Optional.empty();
-    Duration pause = LOOK_INTERVAL;
-    while (true) {
-      if (wake.tryAcquire(Ticks.untilNext(pause), TimeUnit.NANOSECONDS)) {
-        wake.drainPermits();
+    chore.repeat(
+        Ticks.untilNext(LOOK_INTERVAL),
+        () -> Ticks.untilNext(look() ? LOOK_INTERVAL : IDLE_INTERVAL));
+  }
+
+  /** Returns true while the configuration may differ from the table. */
+  private boolean look() throws InterruptedException {
+    try {
+      // A follower looks too, because it must go on with a change as soon as it leads.
+      boolean due = differs();
+      boolean leads = log.isLeaderReady();
+      if (leads && due) {
+        round = round == null || round.isOver() ? checks.beginRound() : round;
+        step(round);
+      } else {
+        // A round from before a member's addition would ask too little of it.
+        round = null;
       }
-      try {
-        // A follower looks too, because it must go on with a change as soon as it leads.
-        boolean due = differs();
-        boolean leads = log.isLeaderReady();
-        if (leads && due) {
-          round = Optional.of(round.filter(begun -> !begun.isOver()).orElseGet(checks::beginRound));
-          step(round.get());
-        } else {
-          // A round from before a member's addition would ask too little of it.
-          round = Optional.empty();
-        }
-        if (leads) {
-          yieldIfUnreachable();
-        }
-        pause = due ? LOOK_INTERVAL : IDLE_INTERVAL;
-      } catch (MetastoreException e) {
-        LOG.debug("no step towards the table of members, trying again", e);
+      if (leads) {
+        yieldIfUnreachable();
       }
+      return due;
+    } catch (MetastoreException e) {
+      LOG.debug("no step towards the table of members, trying again", e);
+      return true;
     }
   }
 

@@ -1,7 +1,7 @@
 package io.metastore.raft.peer;
 
+import io.metastore.core.task.Chore;
 import io.metastore.core.task.TaskScope;
-import io.metastore.core.task.Ticks;
 import io.metastore.raft.directory.MemberIds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ public final class PeerHealthLog {
   /** Starts the task in a scope. */
   public void start(TaskScope scope, Supplier<Observation> observer) {
     scope.forkRetrying(
-        "peer-health", Ticks.every(INTERVAL, () -> changes(observer.get()).forEach(LOG::info)));
+        "peer-health", Chore.atTicks(INTERVAL, () -> changes(observer.get()).forEach(LOG::info)));
   }
 
   /** Returns a line for each change since the last observation. */

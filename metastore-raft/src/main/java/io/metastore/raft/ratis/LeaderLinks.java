@@ -1,8 +1,5 @@
 package io.metastore.raft.ratis;
 
-import io.metastore.core.task.Signals;
-import io.metastore.core.task.TaskScope;
-import io.metastore.core.task.Ticks;
 import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.raft.log.ReadIndex;
 import io.metastore.raft.ratis.peer.RatisIds;
@@ -15,21 +12,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /** Requests of a member to its leader: entries, and questions for read indexes. Thread-safe. */
 @SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
 final class LeaderLinks {
-  private static final Duration DEPOSED_INTERVAL = Duration.ofMillis(100);
-
   private final RatisServer ratis;
   private final Duration timeout;
   // Requests without an outcome, each with the leader that was asked.
   private final Map<CompletableFuture<byte[]>, RaftPeerId> pending = new ConcurrentHashMap<>();
-  private final Semaphore wake = new Signals();
-  // True while the loop for deposed leaders sleeps, because no request is pending.
-  private volatile boolean idle;
 
   LeaderLinks(RatisServer ratis, Duration timeout) {
     this.ratis = ratis;
@@ -73,33 +64,11 @@ final class LeaderLinks {
                         new RetryableException("the leader did not answer", failure)));
     pending.put(outcome, leader);
     var unused = outcome.whenComplete((answer, failure) -> pending.remove(outcome));
-    watchLeader();
-    return outcome;
-  }
-
-  /** Wakes the loop for deposed leaders, because a request to the leader is pending. */
-  private void watchLeader() {
-    if (idle) {
-      idle = false;
-      wake.release();
-    }
-  }
-
-  /**
-   * Fails requests to leaders that no longer lead, until interrupted. Ratis reports new leaders but
-   * not the loss of one, so this loop polls while requests are pending.
-   */
-  void abandonDeposedLoop() throws InterruptedException {
-    while (true) {
-      idle = true;
-      if (pending.isEmpty()) {
-        wake.acquire();
-      }
-      idle = false;
-      TaskScope.pause(Ticks.untilNext(DEPOSED_INTERVAL));
-      wake.drainPermits();
+    // The news of a change may have passed since the caller has chosen the leader.
+    if (!leader.equals(ratis.division().getInfo().getLeaderId())) {
       abandonDeposed();
     }
+    return outcome;
   }
 
   /** Fails the requests to every member but the present leader. Their connections stay open. */

@@ -36,6 +36,7 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.impl.LeaderTransfer;
+import org.apache.ratis.server.impl.PrivateAccess;
 import org.apache.ratis.server.impl.StateMachineUpdater;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -70,11 +71,10 @@ public final class RatisMembership implements ClusterLog {
   @Override
   public List<Member> voters() {
     RaftConfiguration now = ratis.configuration();
+    StateMachineUpdater updater = PrivateAccess.updater(ratis.division());
     // The next leader may lack a configuration that is not committed.
     Optional<RaftConfiguration> earlier =
-        isSettled(now)
-            ? Optional.empty()
-            : StateMachineUpdater.of(ratis.division()).storedConfiguration();
+        isSettled(now) || updater == null ? Optional.empty() : updater.storedConfiguration();
     return Stream.concat(Stream.of(now), earlier.stream())
         .flatMap(configuration -> configuration.getAllPeers(RaftPeerRole.FOLLOWER).stream())
         .distinct()

@@ -9,6 +9,7 @@ import io.metastore.raft.log.RaftLog;
 import io.metastore.raft.log.RaftLog.Appended;
 import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.raft.log.ReadIndex;
+import io.metastore.raft.ratis.PublishedState.State;
 import io.metastore.raft.ratis.peer.LastEntries;
 import io.metastore.raft.ratis.peer.RatisIds;
 import io.metastore.raft.ratis.read.Confirmation;
@@ -16,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -24,7 +24,6 @@ import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,8 +42,7 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
   private final ProposeStage stage;
   private final Connections connections;
   private final Duration electionTimeout;
-  private final AtomicReference<CompletableFuture<Void>> leaderChange =
-      new AtomicReference<>(new CompletableFuture<>());
+  private final PublishedState state;
 
   /**
    * Creates the log of a member. It works when the server runs.
@@ -66,11 +64,20 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
     this.appends = new LeaderAppends(ratis);
     this.stage = stage;
     this.links = new LeaderLinks(ratis, timeout);
+    state = new PublishedState(ratis::division, timer);
+    onChange(appends::failDeposed);
+    onChange(links::abandonDeposed);
+    onChange(stage::leadershipChanged);
+  }
+
+  /** Adds a listener for changes of term, leader, role and configuration. It must not block. */
+  public void onChange(Runnable listener) {
+    state.onChange(listener);
   }
 
   @Override
   public CompletableFuture<Void> submit(byte[] entry) {
-    RaftPeerId leader = info().getLeaderId();
+    RaftPeerId leader = state.get().leader();
     if (leader == null) {
       return noLeader();
     }
@@ -84,13 +91,12 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
   /** A leader that was just elected keeps the group until it is ready, which is soon. */
   @Override
   public Appended append(byte[] group) {
-    CompletableFuture<Void> change = leaderChange();
-    DivisionInfo info = info();
-    if (info.isLeaderReady() || !info.isLeader()) {
+    State now = state.get();
+    if (now.ready() || now.role() != RaftPeerRole.LEADER) {
       return appends.append(group);
     }
     return Appended.of(
-        CompletableFuture.anyOf(change, timer.delay(electionTimeout))
+        CompletableFuture.anyOf(now.replaced(), timer.delay(electionTimeout))
             .handle((ready, stopped) -> appends.append(group)));
   }
 
@@ -100,21 +106,13 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
   }
 
   @Override
-  public void leadershipChanged() {
-    CompletableFuture<Void> happened = leaderChange.getAndSet(new CompletableFuture<>());
-    // Not on Ratis' thread, which may hold the monitor that a repeated entry needs.
-    timer.execute(
-        () -> {
-          appends.failDeposed();
-          links.abandonDeposed();
-          stage.leadershipChanged();
-          happened.complete(null);
-        });
+  public void stateChanged() {
+    State unused = state.get();
   }
 
   @Override
   public CompletableFuture<Void> leaderChange() {
-    return leaderChange.get();
+    return state.get().replaced();
   }
 
   private static CompletableFuture<Void> noLeader() {
@@ -163,11 +161,6 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
     CompletableFuture<Void> applied = applied(answer.index());
     // The reads that follow must not hold up the apply thread.
     return applied.isDone() ? applied : applied.thenRunAsync(() -> {}, timer);
-  }
-
-  /** Fails the requests to members that no longer lead, until interrupted. */
-  public void abandonDeposedLoop() throws InterruptedException {
-    links.abandonDeposedLoop();
   }
 
   /**
@@ -303,36 +296,29 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
   }
 
   /** Ratis makes a learner a follower if the log at its start does not have that learner yet. */
-  private boolean lacksVote(DivisionInfo info) {
-    return info.isListener()
-        || ratis.configuration().getPeer(ratis.peerId(), RaftPeerRole.FOLLOWER) == null;
+  private boolean lacksVote(State now) {
+    return now.role() == RaftPeerRole.LISTENER
+        || now.configuration().getPeer(ratis.peerId(), RaftPeerRole.FOLLOWER) == null;
   }
 
   @Override
   public ConsensusStatus status() {
-    DivisionInfo info = info();
+    State now = state.get();
     // A new voter that restarts before it has its vote is a listener too.
-    boolean learner = ratis.identity().replica() || (ratis.identity().learner() && lacksVote(info));
+    boolean learner = ratis.identity().replica() || (ratis.identity().learner() && lacksVote(now));
     // Ratis forgets a silent leader only in an election, which a learner never begins.
     boolean cutOff = learner && ratis.peers().requests().isLeaderSilent();
     return new ConsensusStatus(
         ratis.identity().clusterId(),
         ratis.identity().memberId(),
-        cutOff ? 0 : leaderId(info.getLeaderId()),
-        info.getCurrentTerm(),
+        cutOff ? 0 : now.leaderId(),
+        now.term(),
         ratis.division().getRaftLog().getLastCommittedIndex(),
-        info.getLastAppliedIndex(),
+        info().getLastAppliedIndex(),
         learner);
   }
 
   private DivisionInfo info() {
     return ratis.division().getInfo();
-  }
-
-  private long leaderId(@Nullable RaftPeerId leader) {
-    if (leader == null) {
-      return 0;
-    }
-    return leader.equals(ratis.peerId()) ? ratis.identity().memberId() : RatisIds.member(leader);
   }
 }

@@ -158,7 +158,8 @@ public final class RatisServer implements AutoCloseable {
                         proposals,
                         new UnappliedEntries(UnappliedEntries.BYTES_MAX, this::awaitRoom),
                         questions,
-                        stateMachine.applied()::await)))
+                        stateMachine.applied()::await,
+                        stateMachine.observer()::stateChanged)))
             .setOption(RaftStorage.StartupOption.RECOVER)
             .setStateMachineRegistry(group -> stateMachine)
             .setThreadGroup(threads)
@@ -168,7 +169,7 @@ public final class RatisServer implements AutoCloseable {
       // This is set before the start, because the start calls the state machine.
       running = built;
       server.start();
-      stateMachine.follow(built.division());
+      stateMachine.follow(PrivateAccess.updater(built.division()));
       PrivateAccess.stopPauseMonitor(server);
       threads.watch(built.division().getRaftLog());
       ConfigurationChanges.resume(built.division());

@@ -9,23 +9,26 @@ import io.metastore.raft.log.LogListener;
 import io.metastore.raft.log.StageQueue;
 import io.metastore.raft.ratis.peer.RatisIds;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.impl.PrivateAccess;
 import org.apache.ratis.server.impl.StateMachineUpdater;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -37,16 +40,19 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapter from Ratis' state machine to the apply loop, which takes the commits, and to the {@link
- * LogListener}, which gets the events. It reports the durable state of the engine to Ratis.
+ * MetaStore as a state machine of Ratis. {@link #applyTransaction} hands each command to the commit
+ * stage, which writes all that wait as one batch. Events go to the {@link LogListener}. The engine
+ * is durable by itself, so the latest snapshot is the position of its last flush.
  *
- * <p>Thread-safe. The commit stage calls {@link #reinitialize} and reports Ratis' own entries.
+ * <p>Thread-safe. Ratis' updater delivers the entries, one after the other. Ours runs on the commit
+ * stage, between two batches, and so never waits here. The published one has a thread, which waits
+ * for the store when a batch is full, and before every entry that is no command.
  */
 public final class RatisStateMachine extends BaseStateMachine {
   /** Receiver of the events by which the write path goes on. Its methods do not block. */
   public interface Observer {
-    /** Called for a new leader, and when this member begins or stops to lead. */
-    void leadershipChanged();
+    /** Called when the term, the leader, the role or the configuration may have changed. */
+    void stateChanged();
 
     /** Called when the store begins to apply commits, and when it has applied all of them. */
     void applying(boolean applies);
@@ -58,6 +64,11 @@ public final class RatisStateMachine extends BaseStateMachine {
   private final Observer observer;
   private final AppliedIndex applied;
   private final boolean held;
+  private final Queue<Commit> commands = new ConcurrentLinkedQueue<>();
+  // The updater's: the last command, and what it has delivered since the store had everything.
+  private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+  private int openCount;
+  private long openBytes;
 
   /**
    * Creates the adapter.
@@ -93,37 +104,75 @@ public final class RatisStateMachine extends BaseStateMachine {
         : Optional.of(TermIndex.valueOf(state.appliedTerm(), state.appliedIndex()));
   }
 
-  /** Lets the commit stage take the entries of a started server. */
-  void follow(RaftServer.Division division) {
-    StateMachineUpdater updater = StateMachineUpdater.of(division);
-    if (held) {
-      PrivateAccess.installations(division).holdStateMachine();
+  /** Completes when the store has the command. Fails if the commit stage ends before that. */
+  @Override
+  public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+    if (last.isDone() || openCount >= StageQueue.COUNT_MAX || openBytes >= StageQueue.BYTES_MAX) {
+      boolean unused = awaitStore();
     }
-    updater.attach(applyLoop::wake);
+    LogEntryProto entry = transaction.getLogEntry();
+    last = applied.await(entry.getIndex());
+    if (!last.isCompletedExceptionally()) {
+      openCount++;
+      openBytes += entry.getSerializedSize();
+      commands.add(commit(entry));
+      applyLoop.wake();
+    }
+    // The store answers the callers itself, so Ratis gets no reply to keep.
+    return last.thenApply(done -> Message.EMPTY);
+  }
+
+  /** Waits until the store has all delivered commands. Returns false if it never will. */
+  private boolean awaitStore() {
+    openCount = 0;
+    openBytes = 0;
+    return last.handle((done, failure) -> failure == null).join();
+  }
+
+  /**
+   * Lets the commit stage take the commands.
+   *
+   * @param updater null for an updater with a thread of its own
+   */
+  void follow(@Nullable StateMachineUpdater updater) {
+    if (updater != null) {
+      if (held) {
+        updater.hold();
+      }
+      updater.attach(applyLoop::wake);
+    }
     applyLoop.follow(new Commits(updater));
   }
 
-  /** Committed entries of Ratis' log. */
+  /** The delivered commands, as the commit stage sees them. */
   private final class Commits implements CommittedLog {
-    private final StateMachineUpdater updater;
+    private final @Nullable StateMachineUpdater updater;
     // While this is true the stage asks again, so that the observer learns of the end.
     private volatile boolean applying;
 
-    Commits(StateMachineUpdater updater) {
+    Commits(@Nullable StateMachineUpdater updater) {
       this.updater = updater;
     }
 
     @Override
     public boolean isDue() {
-      return applying || updater.isDue();
+      return applying || hasMore();
+    }
+
+    private boolean hasMore() {
+      return !commands.isEmpty() || (updater != null && updater.isDue());
     }
 
     @Override
     public List<Commit> next() throws IOException {
-      List<LogEntryProto> entries = updater.next(StageQueue.COUNT_MAX, StageQueue.BYTES_MAX);
-      setApplying(!entries.isEmpty());
-      List<Commit> commits = new ArrayList<>(entries.size());
-      entries.forEach(entry -> commits.add(commit(entry)));
+      if (updater != null) {
+        updater.step(StageQueue.COUNT_MAX, StageQueue.BYTES_MAX);
+      }
+      List<Commit> commits = new ArrayList<>();
+      for (Commit next = commands.poll(); next != null; next = commands.poll()) {
+        commits.add(next);
+      }
+      setApplying(!commits.isEmpty());
       if (!commits.isEmpty()) {
         listener.committed(commits.getLast().index());
       }
@@ -134,12 +183,14 @@ public final class RatisStateMachine extends BaseStateMachine {
     public void applied(Commit last) {
       updateLastAppliedTermIndex(last.term(), last.index());
       applied.advance(last.index());
-      setApplying(updater.isDue());
+      setApplying(hasMore());
     }
 
     @Override
     public void end() {
-      updater.detach();
+      if (updater != null) {
+        updater.detach();
+      }
       applied.end();
       setApplying(false);
     }
@@ -162,8 +213,10 @@ public final class RatisStateMachine extends BaseStateMachine {
   /** Called for each entry that Ratis handles itself. */
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
-    super.notifyTermIndexUpdated(term, index);
-    applied.advance(index);
+    if (awaitStore()) {
+      super.notifyTermIndexUpdated(term, index);
+      applied.advance(index);
+    }
   }
 
   @Override
@@ -208,10 +261,27 @@ public final class RatisStateMachine extends BaseStateMachine {
     getLifeCycle().transition(LifeCycle.State.PAUSED);
   }
 
-  /** Continues with the fetched snapshot. A failure ends the commit stage, and so the member. */
+  /** Continues with the fetched snapshot. A failure ends the member. */
   @Override
   public void reinitialize() throws IOException {
-    StoreState installed = listener.installSnapshot();
+    try {
+      if (applyLoop.isApplyThread()) {
+        install();
+      } else if (!awaitStore() || !applyLoop.runBetweenDrains(this::install).join()) {
+        throw new IOException("the commit stage has ended");
+      }
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  private void install() {
+    StoreState installed;
+    try {
+      installed = listener.installSnapshot();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
     position(installed).ifPresent(this::setLastAppliedTermIndex);
     applied.advance(installed.appliedIndex());
     getLifeCycle().startAndTransition(() -> {});
@@ -231,31 +301,37 @@ public final class RatisStateMachine extends BaseStateMachine {
   @Override
   public void notifyConfigurationChanged(
       long term, long index, RaftConfigurationProto configuration) {
+    // A new leader serves after this call, and its store must then have the earlier terms.
+    boolean unused = awaitStore();
     listener.configurationWritten(index);
+    observer.stateChanged();
   }
 
   @Override
   public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
-    observer.leadershipChanged();
+    observer.stateChanged();
     listener.leaderChanged(RatisIds.member(leader));
   }
 
   @Override
   public void notifyLeaderReady() {
-    observer.leadershipChanged();
-    listener.leadershipChanged();
+    observer.stateChanged();
   }
 
   @Override
   public void notifyNotLeader(Collection<TransactionContext> pendingEntries) {
-    observer.leadershipChanged();
-    listener.leadershipChanged();
+    observer.stateChanged();
   }
 
   @Override
   public void notifyServerShutdown(RoleInfoProto role, boolean all) {
     // Ratis ends the group alone only if the other members reject this one in an election.
     listener.logEnded(!all);
+  }
+
+  /** Returns the observer of the write path. */
+  Observer observer() {
+    return observer;
   }
 
   /** Returns the receiver of the log's events. */

@@ -5,7 +5,8 @@
  *   RatisServer        Ratis' server; created first, started last
  *   RatisRaftLog       entries and read barriers (RaftLog)
  *   RatisMembership    configurations and leadership (ClusterLog)
- *   RatisStateMachine  commits for the apply loop (CommittedLog), events for the LogListener
+ *   RatisStateMachine  applyTransaction, which feeds the apply loop; events for the LogListener
+ *   PublishedState     term, leader, role and configuration, and the news of their changes
  * </pre>
  *
  * <p>The packages below have one job each, and use only those that follow them in this list: {@code

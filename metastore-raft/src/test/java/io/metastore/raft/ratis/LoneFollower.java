@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,6 +51,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
@@ -64,6 +66,7 @@ import org.apache.ratis.server.raftlog.segmented.LogWorkers;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -104,6 +107,9 @@ public final class LoneFollower implements AutoCloseable {
   /** Index of the last applied entry that is no command. */
   public volatile long lastOwnEntry = -1;
 
+  /** Runs when this member asks for a vote, or has answered a candidate. */
+  public volatile Runnable election = () -> {};
+
   public volatile boolean electable = true;
   public volatile ClusterVersion version = ClusterVersion.OLDEST;
   public final CompletableFuture<String> outdated = new CompletableFuture<>();
@@ -135,6 +141,12 @@ public final class LoneFollower implements AutoCloseable {
   /** State machine whose flush is part of each write to the log. */
   private final class Hooks extends BaseStateMachine implements StateMachine.DataApi {
     private volatile @Nullable SnapshotInfo installed;
+
+    @Override
+    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+      executing.complete(null);
+      return executed.thenApply(done -> Message.EMPTY);
+    }
 
     @Override
     public DataApi data() {
@@ -249,7 +261,8 @@ public final class LoneFollower implements AutoCloseable {
             .setStateMachineRegistry(group -> new Hooks())
             .build();
     server.start();
-    StateMachineUpdater updater = StateMachineUpdater.of(server.getDivision(GROUP));
+    StateMachineUpdater updater =
+        Objects.requireNonNull(PrivateAccess.updater(server.getDivision(GROUP)));
     Wakeup wakeup = new Wakeup(updater::isDue);
     updater.attach(wakeup::check);
     stage.fork("commit", () -> commitLoop(updater, wakeup));
@@ -259,8 +272,8 @@ public final class LoneFollower implements AutoCloseable {
     try {
       while (true) {
         wakeup.await();
-        if (!updater.next(1, 1).isEmpty()) {
-          executing.complete(null);
+        updater.step(1, 1);
+        if (executing.isDone()) {
           executed.get();
         }
       }
@@ -310,7 +323,8 @@ public final class LoneFollower implements AutoCloseable {
         entry -> CompletableFuture.completedFuture(null),
         new UnappliedEntries(0, this::applied),
         CompletableFuture::completedFuture,
-        this::applied);
+        this::applied,
+        () -> election.run());
   }
 
   private CompletableFuture<Void> applied(long index) {

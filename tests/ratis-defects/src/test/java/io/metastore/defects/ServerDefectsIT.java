@@ -3,6 +3,7 @@ package io.metastore.defects;
 import static io.metastore.defects.Messages.append;
 import static io.metastore.defects.Messages.at;
 import static io.metastore.defects.Messages.entry;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.management.ManagementFactory;
@@ -62,6 +63,18 @@ class ServerDefectsIT {
     group.start("a", "abc");
 
     Defect.shown(!Threads.named("JvmPauseMonitor").isEmpty(), "PrivateAccess.stopPauseMonitor");
+  }
+
+  /** MetaStore relies on this one. A release that corrects it refuses our settings at the start. */
+  @Test
+  void theCheckOfTheWriteBufferOverflows() throws Exception {
+    RaftServerConfigKeys.Log.Appender.setBufferByteLimit(
+        group.settings, SizeInBytes.valueOf(Integer.MAX_VALUE - 8));
+    assertThrows(Exception.class, () -> group.start("a", "abc"));
+    RaftServerConfigKeys.Log.Appender.setBufferByteLimit(
+        group.settings, SizeInBytes.valueOf(Integer.MAX_VALUE));
+    assertTrue(
+        group.start("b", "abc").info().isAlive(), "RatisSettings.ANY_SIZE needs another way");
   }
 
   /** The log's thread looks for the close only after it has waited a second for a task. */

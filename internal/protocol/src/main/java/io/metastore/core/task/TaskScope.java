@@ -156,17 +156,20 @@ public final class TaskScope implements AutoCloseable {
     }
     forkRetrying(
         task,
-        () -> {
-          while (true) {
-            pause(interval.toNanos());
-            body.run();
-          }
-        });
+        () ->
+            new Chore()
+                .repeat(
+                    interval.toNanos(),
+                    () -> {
+                      body.run();
+                      return interval.toNanos();
+                    }));
   }
 
   /**
-   * Pauses the calling task to leave the machine to others. This is the only sleep in the product:
-   * it paces a loop, and never stands for a condition, which is awaited instead.
+   * Pauses the calling task to leave the machine to others. This is the only sleep in the product.
+   * It paces a loop, or a wait for a condition that no event reports. Periodic work is a {@link
+   * Chore}.
    *
    * @param nanos length of the pause in nanoseconds; none if zero or negative
    */

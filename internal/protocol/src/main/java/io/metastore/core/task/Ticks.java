@@ -10,16 +10,6 @@ import java.time.Duration;
 public final class Ticks {
   private Ticks() {}
 
-  /** Returns a task that runs a check at each tick, until it is cancelled or the check fails. */
-  public static TaskScope.Task every(Duration interval, TaskScope.Task check) {
-    return () -> {
-      while (true) {
-        TaskScope.pause(untilNext(interval));
-        check.run();
-      }
-    };
-  }
-
   /** Returns the nanoseconds until the next tick: more than 0, and at most the interval. */
   public static long untilNext(Duration interval) {
     return untilNext(interval, System.nanoTime());

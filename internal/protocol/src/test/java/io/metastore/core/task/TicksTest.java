@@ -25,7 +25,7 @@ final class TicksTest {
   void aCheckRunsUntilItsScopeCloses() throws InterruptedException {
     CountDownLatch runs = new CountDownLatch(3);
     try (TaskScope scope = TaskScope.open("test")) {
-      scope.fork("check", Ticks.every(Duration.ofMillis(1), runs::countDown));
+      scope.fork("check", Chore.atTicks(Duration.ofMillis(1), runs::countDown));
 
       assertTrue(runs.await(10, TimeUnit.SECONDS));
     }

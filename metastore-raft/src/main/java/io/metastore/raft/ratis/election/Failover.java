@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis.election;
 
+import io.metastore.api.host.Backoff;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.MemberIds;
@@ -73,7 +74,7 @@ public final class Failover {
       throws IOException, InterruptedException {
     long end =
         absence.sinceNanos() + division.properties().minRpcTimeout().toLong(TimeUnit.NANOSECONDS);
-    long pauseNanos = PAUSE_MIN.toNanos();
+    Backoff pauses = new Backoff(PAUSE_MIN, Duration.ofNanos(turnNanos));
     // Time of the first majority. Turns count from it: a member before this one may notice late.
     OptionalLong supported = OptionalLong.empty();
     while (System.nanoTime() - end < 0 && detector.absence().equals(Optional.of(absence))) {
@@ -86,8 +87,7 @@ public final class Failover {
         }
         supported = OptionalLong.of(supported.orElse(System.nanoTime()));
       }
-      TaskScope.pause(pauseNanos);
-      pauseNanos = Math.min(2 * pauseNanos, turnNanos);
+      TaskScope.pause(pauses.next().toNanos());
     }
   }
 

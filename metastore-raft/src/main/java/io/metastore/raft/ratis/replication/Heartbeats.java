@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis.replication;
 
+import io.metastore.api.host.Backoff;
 import io.metastore.core.task.Signals;
 import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.raft.ratis.election.ConnectivityMonitor;
@@ -71,7 +72,7 @@ public final class Heartbeats {
   private long committed;
   private long quietBeats;
   // Only the task uses this: the further pause after the next failure of a replica.
-  private long backoffNanos;
+  private final Backoff backoff = new Backoff(RETRY_INTERVAL, REPLICA_RETRY_MAX);
   // Written by the task. Null unless the follower has accepted the last heartbeat.
   private volatile @Nullable Accepted accepted;
 
@@ -129,11 +130,9 @@ public final class Heartbeats {
 
   /** Pauses longer after each failure. The introduction of a returning replica ends the pause. */
   private void backOff() throws InterruptedException {
-    boolean called = isStopped() || triggered.tryAcquire(backoffNanos, TimeUnit.NANOSECONDS);
-    backoffNanos =
-        called
-            ? 0
-            : Math.min(2 * backoffNanos + RETRY_INTERVAL.toNanos(), REPLICA_RETRY_MAX.toNanos());
+    if (isStopped() || triggered.tryAcquire(backoff.next().toNanos(), TimeUnit.NANOSECONDS)) {
+      backoff.reset();
+    }
   }
 
   /**
@@ -203,7 +202,7 @@ public final class Heartbeats {
     boolean returned = accepted == null;
     boolean unused = sender.getFollower().updateCommitIndex(commitIndex);
     accepted = new Accepted(sentNanos, false);
-    backoffNanos = 0;
+    backoff.reset();
     if (returned) {
       sender.wake();
     }

@@ -84,7 +84,9 @@ public final class PeerRequests {
       case VOTE -> {
         RequestVoteRequestProto request = RequestVoteRequestProto.parseFrom(body);
         gate.check(from, request.getServerRequest());
-        yield done(votes.answer(peers.division(), from.member(), request));
+        var vote = votes.answer(peers.division(), from.member(), request);
+        peers.receivers().election().run();
+        yield done(vote);
       }
       case ELECTION -> done(takeOver(from, StartLeaderElectionRequestProto.parseFrom(body)));
       case SNAPSHOT -> done(install(from, InstallSnapshotRequestProto.parseFrom(body)));

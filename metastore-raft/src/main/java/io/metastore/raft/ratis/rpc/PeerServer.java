@@ -74,12 +74,15 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
    * @param unapplied entries of other members as the leader that are not applied
    * @param questions answers questions outside the log
    * @param applied waits until the store has applied the log up to an index
+   * @param election called when this member asks for a vote or has answered, and so may have lost
+   *     its leader
    */
   public record Receivers(
       Function<byte[], CompletableFuture<Void>> proposals,
       UnappliedEntries unapplied,
       Function<byte[], CompletableFuture<byte[]>> questions,
-      LongFunction<CompletableFuture<Void>> applied) {}
+      LongFunction<CompletableFuture<Void>> applied,
+      Runnable election) {}
 
   private final RpcType type;
   private final RaftServer server;
@@ -339,6 +342,7 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
 
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+    receivers.election().run();
     return elections.vote(request);
   }
 

@@ -36,7 +36,6 @@ public final class ApplyLoop implements AutoCloseable {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   // Null until the log runs.
   private volatile @Nullable CommittedLog log;
-  private volatile @Nullable Thread applyThread;
   // Size of the commits that are being applied.
   private volatile long commitBytes;
 
@@ -55,7 +54,6 @@ public final class ApplyLoop implements AutoCloseable {
    * Runs the stage until it is closed. Any failure ends it, because the store may be half changed.
    */
   public void run() throws IOException, InterruptedException {
-    applyThread = Thread.currentThread();
     Consumer<Throwable> endAgain = failure -> end();
     try {
       boolean last = false;
@@ -163,11 +161,6 @@ public final class ApplyLoop implements AutoCloseable {
           action.run();
           return false;
         });
-  }
-
-  /** Returns true for the thread that runs the stage. */
-  public boolean isApplyThread() {
-    return Thread.currentThread().equals(applyThread);
   }
 
   /** Returns the size of the commits that are being applied. */

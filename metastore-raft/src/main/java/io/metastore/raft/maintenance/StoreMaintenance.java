@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * alarm when the store is below its quota again. The leader also raises that alarm for the writes
  * that come through replicas. Each job is optional, and changes the store by proposals only.
  *
- * <p>Each runs as one task. They share no mutable state.
+ * <p>One task compacts, and one looks after the alarm. They share no mutable state.
  */
 public final class StoreMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(StoreMaintenance.class);
@@ -93,12 +93,7 @@ public final class StoreMaintenance {
             policy -> scope.forkPlatformRetrying("auto-compaction", () -> compactLoop(policy)));
     if (quota.bytes() > 0 || options.disarmNoSpace() || instance) {
       scope.forkRetrying(
-          "quota",
-          () ->
-              new Chore()
-                  .repeat(
-                      Ticks.untilNext(ALARM_INTERVAL),
-                      () -> watchQuota(options, leadsReplicas, instance)));
+          "quota", () -> new Chore().repeat(0, () -> watchQuota(options, leadsReplicas, instance)));
     }
   }
 

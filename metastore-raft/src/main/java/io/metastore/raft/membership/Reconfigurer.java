@@ -100,6 +100,7 @@ final class Reconfigurer {
 
   /** Runs until interrupted. */
   void run() throws InterruptedException {
+    round = null; // members may have been added since a failure ended the last run
     chore.repeat(
         Ticks.untilNext(LOOK_INTERVAL),
         () -> Ticks.untilNext(look() ? LOOK_INTERVAL : IDLE_INTERVAL));

@@ -238,14 +238,14 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
 
   @Override
   public boolean hasQuorum() {
-    DivisionInfo info = info();
-    if (info.isLeader()) {
+    State now = state.get();
+    if (now.role() == RaftPeerRole.LEADER) {
       Followers followers = ratis.followers();
       List<Long> others = otherVoters();
       long active = others.stream().filter(m -> followers.isActive(m, electionTimeout)).count();
       return 1 + active > (others.size() + 1) / 2;
     }
-    return info.getLeaderId() != null;
+    return now.leader() != null;
   }
 
   /** Returns the ids of the voters except this member. */
@@ -259,17 +259,14 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
 
   @Override
   public boolean isConnectedSince(long nanos) {
-    DivisionInfo info = info();
-    if (info.isLeader()) {
+    State now = state.get();
+    if (now.role() == RaftPeerRole.LEADER) {
       return connections.majoritySince(otherVoters(), nanos);
     }
-    RaftPeerId leader = info.getLeaderId();
-    return leader != null
-        && connections.since(RatisIds.member(leader), nanos)
-        && ratis
-            .target(RatisIds.member(leader))
-            .filter(address -> !links.isFailedSince(address, nanos))
-            .isPresent();
+    long leader = now.leaderId();
+    return leader != 0
+        && connections.since(leader, nanos)
+        && ratis.target(leader).filter(address -> !links.isFailedSince(address, nanos)).isPresent();
   }
 
   @Override

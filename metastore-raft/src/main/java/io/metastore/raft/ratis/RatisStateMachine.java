@@ -65,6 +65,8 @@ public final class RatisStateMachine extends BaseStateMachine {
   private final AppliedIndex applied;
   private final boolean held;
   private final Queue<Commit> commands = new ConcurrentLinkedQueue<>();
+  // Set once by follow. Null for an updater with a thread of its own.
+  private volatile @Nullable StateMachineUpdater updater;
   // The updater's: the last command, and what it has delivered since the store had everything.
   private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
   private int openCount;
@@ -135,24 +137,24 @@ public final class RatisStateMachine extends BaseStateMachine {
    * @param updater null for an updater with a thread of its own
    */
   void follow(@Nullable StateMachineUpdater updater) {
+    if (held && updater == null) {
+      applied.end(); // or the close of the log would wait for the delivered commands
+      throw new IllegalStateException("a damaged store needs MetaStore's own StateMachineUpdater");
+    }
+    this.updater = updater;
     if (updater != null) {
       if (held) {
         updater.hold();
       }
       updater.attach(applyLoop::wake);
     }
-    applyLoop.follow(new Commits(updater));
+    applyLoop.follow(new Commits());
   }
 
   /** The delivered commands, as the commit stage sees them. */
   private final class Commits implements CommittedLog {
-    private final @Nullable StateMachineUpdater updater;
     // While this is true the stage asks again, so that the observer learns of the end.
     private volatile boolean applying;
-
-    Commits(@Nullable StateMachineUpdater updater) {
-      this.updater = updater;
-    }
 
     @Override
     public boolean isDue() {
@@ -264,24 +266,23 @@ public final class RatisStateMachine extends BaseStateMachine {
   /** Continues with the fetched snapshot. A failure ends the member. */
   @Override
   public void reinitialize() throws IOException {
-    try {
-      if (applyLoop.isApplyThread()) {
-        install();
-      } else if (!awaitStore() || !applyLoop.runBetweenDrains(this::install).join()) {
-        throw new IOException("the commit stage has ended");
-      }
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
+    if (updater != null) {
+      install(); // ours calls on the commit stage
+    } else if (!awaitStore() || !applyLoop.runBetweenDrains(this::installUnchecked).join()) {
+      throw new IOException("the commit stage has ended");
     }
   }
 
-  private void install() {
-    StoreState installed;
+  private void installUnchecked() {
     try {
-      installed = listener.installSnapshot();
+      install();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private void install() throws IOException {
+    StoreState installed = listener.installSnapshot();
     position(installed).ifPresent(this::setLastAppliedTermIndex);
     applied.advance(installed.appliedIndex());
     getLifeCycle().startAndTransition(() -> {});

@@ -90,10 +90,7 @@ class EmbeddedNodeTest {
           Thread.getAllStackTraces().keySet().stream()
               .filter(thread -> !before.contains(thread))
               .map(Thread::getName)
-              .filter(
-                  name ->
-                      name.matches(
-                          "embedded/(commit|watch-hub|peer-health|cluster-clock|deposed-leaders)"))
+              .filter(name -> name.matches("embedded/(commit|watch-hub|peer-health|cluster-clock)"))
               .toList();
       assertEquals(List.of("embedded/commit"), names);
     }

@@ -212,6 +212,14 @@ final class RatisStateMachineTest implements RatisStateMachine.Observer {
   }
 
   @Test
+  void aDamagedStoreIsRefusedBecauseThisUpdaterCannotBeHeld() {
+    var damaged =
+        new RatisStateMachine(loop, store.state(), store::state, adapter.listener(), this, true);
+    assertThrows(IllegalStateException.class, () -> damaged.follow(null));
+    assertTrue(damaged.applied().await(1).isCompletedExceptionally());
+  }
+
+  @Test
   void aCloseEndsLaterFutures() throws Exception {
     commits.release();
     Nodes.get(apply(1, 1));

@@ -12,14 +12,12 @@ import io.metastore.core.mvcc.LeaseChange;
 import io.metastore.core.mvcc.LeaseRecord;
 import io.metastore.core.mvcc.LeaseTable;
 import io.metastore.core.mvcc.PublishedView;
-import io.metastore.core.task.Signals;
+import io.metastore.core.task.Chore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -68,7 +66,7 @@ public final class LeaseExpirer implements LeaseListener {
   private final AwakeClock countdownClock;
   private final LeaseCountdowns countdowns;
   private final CheckpointProposer checkpoints;
-  private final Semaphore wakeups = new Signals();
+  private final Chore chore = new Chore();
   private final AtomicInteger revokesPending = new AtomicInteger();
   private final AtomicReference<CompletableFuture<Void>> change =
       new AtomicReference<>(new CompletableFuture<>());
@@ -120,17 +118,17 @@ public final class LeaseExpirer implements LeaseListener {
 
   /** Checks periodically until the thread is interrupted. */
   public void run() throws InterruptedException {
-    while (true) {
-      check();
-      if (wakeups.tryAcquire(CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
-        wakeups.drainPermits();
-      }
-    }
+    chore.repeat(
+        0,
+        () -> {
+          check();
+          return CHECK_INTERVAL.toNanos();
+        });
   }
 
   /** Requests a check soon, because the leader may have changed. Returns at once. */
   public void wake() {
-    wakeups.release();
+    chore.wake();
   }
 
   /**

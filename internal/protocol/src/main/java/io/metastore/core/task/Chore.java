@@ -3,6 +3,7 @@ package io.metastore.core.task;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Periodic work. Each step returns the pause before the next one, and {@link #wake} ends that
@@ -20,14 +21,18 @@ public final class Chore {
 
   /** Returns a task that runs a body at each {@linkplain Ticks tick} of an interval. */
   public static TaskScope.Task atTicks(Duration interval, TaskScope.Task body) {
-    return () ->
-        new Chore()
-            .repeat(
-                Ticks.untilNext(interval),
-                () -> {
-                  body.run();
-                  return Ticks.untilNext(interval);
-                });
+    return every(() -> Ticks.untilNext(interval), body);
+  }
+
+  /** Returns a task that nobody wakes. Each run of its body follows a positive pause. */
+  public static TaskScope.Task every(LongSupplier pauseNanos, TaskScope.Task body) {
+    return () -> {
+      while (true) {
+        // A sleep, because a wait for a signal may ignore interrupts on a full heap.
+        TaskScope.pause(pauseNanos.getAsLong());
+        body.run();
+      }
+    };
   }
 
   /** Ends the present pause, or the next one if a step is running. */

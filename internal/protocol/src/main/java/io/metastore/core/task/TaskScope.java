@@ -154,16 +154,7 @@ public final class TaskScope implements AutoCloseable {
     if (!interval.isPositive()) {
       throw new IllegalArgumentException("interval of " + task + " is not positive: " + interval);
     }
-    forkRetrying(
-        task,
-        () ->
-            new Chore()
-                .repeat(
-                    interval.toNanos(),
-                    () -> {
-                      body.run();
-                      return interval.toNanos();
-                    }));
+    forkRetrying(task, Chore.every(interval::toNanos, body));
   }
 
   /**

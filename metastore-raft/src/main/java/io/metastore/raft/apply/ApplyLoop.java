@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commit stage, and the only writer of the engine. It takes the committed entries from the log
- * itself, so a slow store leaves them there. Maintenance comes through a queue, and takes turns
+ * The commit stage, and the only writer of the engine. It takes one batch of commits at a time, so
+ * a slow store leaves the others in the log. Maintenance comes through a queue, and takes turns
  * with the commits. The thread in {@link #run} is called the apply thread.
  *
  * <p>Thread-safe.

@@ -154,19 +154,13 @@ public final class TaskScope implements AutoCloseable {
     if (!interval.isPositive()) {
       throw new IllegalArgumentException("interval of " + task + " is not positive: " + interval);
     }
-    forkRetrying(
-        task,
-        () -> {
-          while (true) {
-            pause(interval.toNanos());
-            body.run();
-          }
-        });
+    forkRetrying(task, Chore.every(interval::toNanos, body));
   }
 
   /**
-   * Pauses the calling task to leave the machine to others. This is the only sleep in the product:
-   * it paces a loop, and never stands for a condition, which is awaited instead.
+   * Pauses the calling task to leave the machine to others. This is the only sleep in the product.
+   * It paces a loop, or a wait for a condition that no event reports. Periodic work is a {@link
+   * Chore}.
    *
    * @param nanos length of the pause in nanoseconds; none if zero or negative
    */

@@ -3,6 +3,7 @@ package io.metastore.raft;
 import io.metastore.api.host.TaskErrors;
 import io.metastore.core.task.Carriers;
 import io.metastore.core.task.TaskScope;
+import io.metastore.protocol.logging.EventLog;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.autopilot.Autopilot;
@@ -50,6 +51,7 @@ final class Lifecycle {
   private final ClientServices clients;
   private final CloseSequence closing;
   private final TaskScope scope;
+  private final @Nullable EventLog events = EventLog.current();
   private final CompletableFuture<Void> stopRequested = new CompletableFuture<>();
   private final AtomicBoolean outcomeDecided = new AtomicBoolean();
   private final CompletableFuture<Void> outcome = new CompletableFuture<>();
@@ -171,7 +173,8 @@ final class Lifecycle {
         replication.proposer().abandon(reason.forClients());
       }
       if (first) {
-        reason.log(name); // before the outcome, at which a server's process ends
+        // Before the outcome, at which a server's process ends.
+        EventLog.runFor(events, () -> reason.log(name));
       }
     } finally {
       if (first) {

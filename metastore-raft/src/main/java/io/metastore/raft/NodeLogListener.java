@@ -3,6 +3,7 @@ package io.metastore.raft;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.mvcc.StoreState;
+import io.metastore.protocol.logging.EventLog;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +36,7 @@ final class NodeLogListener implements LogListener {
   private final StoreReplacement replacement;
   private final Runnable leadershipChanged;
   private final Consumer<Throwable> failed;
+  private final @Nullable EventLog events = EventLog.current();
   private volatile boolean closing;
 
   /**
@@ -89,10 +92,12 @@ final class NodeLogListener implements LogListener {
   @Override
   public void leaderChanged(long leader) {
     options.metrics().leaderChanged(true);
-    LogLine.info(LOG)
-        .addKeyValue("name", options.member().name())
-        .addKeyValue("leader", MemberIds.hex(leader))
-        .log("leader elected");
+    LogLine line =
+        LogLine.info(LOG)
+            .asEvent()
+            .addKeyValue("name", options.member().name())
+            .addKeyValue("leader", MemberIds.hex(leader));
+    EventLog.runFor(events, () -> line.log("leader elected"));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.metastore.raft;
 
 import io.metastore.api.AutoCluster;
 import io.metastore.api.backup.BackupPlan;
+import io.metastore.protocol.logging.EventLog;
 import io.metastore.raft.autopilot.Entrance;
 import io.metastore.raft.autopilot.InstanceAddress;
 import io.metastore.raft.autopilot.WayBack;
@@ -52,6 +53,20 @@ record NodeStart(
    * @throws StartException if the options or the data cannot be used; nothing is left running
    */
   static RaftNode run(
+      NodeOptions options,
+      @Nullable AutoCluster automatic,
+      List<BackupPlan> plans,
+      boolean defaultHistory)
+      throws StartException, InterruptedException {
+    EventLog callers = EventLog.bind(EventLog.of(options.member().dataDirectory()));
+    try {
+      return open(options, automatic, plans, defaultHistory);
+    } finally {
+      EventLog.bind(callers);
+    }
+  }
+
+  private static RaftNode open(
       NodeOptions options,
       @Nullable AutoCluster automatic,
       List<BackupPlan> plans,

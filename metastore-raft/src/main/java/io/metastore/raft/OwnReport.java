@@ -2,9 +2,12 @@ package io.metastore.raft;
 
 import io.metastore.core.ReplicatedStore;
 import io.metastore.core.apply.PublishedStore;
+import io.metastore.core.message.MemberEvents;
 import io.metastore.core.message.MemberReport;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.TrafficReport;
+import io.metastore.protocol.EpochMicros;
+import io.metastore.protocol.logging.EventLog;
 import io.metastore.raft.apply.StoreDamage;
 import io.metastore.raft.disk.MemberDisks;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class OwnReport {
   private final Supplier<MemberReport> node;
   private final Executor reading;
+  private final @Nullable EventLog events = EventLog.current();
   // Set by the front end, which opens after the node.
   private volatile Supplier<MemberReport> details = MemberReport::getDefaultInstance;
   private volatile @Nullable Supplier<TrafficReport> traffic; // set like details
@@ -76,11 +80,29 @@ public final class OwnReport {
 
   /** Makes the report that a question for the status asks for. Needs no leader. */
   public CompletableFuture<MemberReport> answer(PeerRequest question) {
+    if (question.getEventsMax() > 0 && events != null) {
+      return CompletableFuture.supplyAsync(
+          () -> node.get().toBuilder().setEvents(newest(events, question.getEventsMax())).build(),
+          reading);
+    }
     Supplier<TrafficReport> source = traffic;
     return source == null || !question.getWithTraffic()
         ? make()
         : CompletableFuture.supplyAsync(
             () -> node.get().toBuilder().setTraffic(source.get()).build(), reading);
+  }
+
+  private static MemberEvents newest(EventLog events, int count) {
+    MemberEvents.Builder list = MemberEvents.newBuilder().setDropped(events.dropped());
+    for (EventLog.Event event : events.newest(count)) {
+      MemberEvents.Event.Builder one =
+          list.addEventsBuilder()
+              .setTimeMicros(EpochMicros.of(event.time()))
+              .setLevel(event.level().name())
+              .setText(event.text());
+      event.details().forEach((key, value) -> one.addDetailsBuilder().setKey(key).setValue(value));
+    }
+    return list.build();
   }
 
   /** Makes the report. Needs no leader. */

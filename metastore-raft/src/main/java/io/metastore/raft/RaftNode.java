@@ -199,6 +199,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
 
   private void logStart(long storedRevision) {
     LogLine.info(LOG)
+        .asEvent()
         .addKeyValue("name", options.member().name())
         .addKeyValue("member-id", MemberIds.hex(directory.identity().memberId()))
         .addKeyValue("cluster-id", MemberIds.hex(directory.identity().clusterId()))

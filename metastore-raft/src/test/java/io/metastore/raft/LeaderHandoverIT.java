@@ -151,7 +151,7 @@ class LeaderHandoverIT {
       stopping.replication.ratis().retire();
 
       assertFalse(get(transfer(first, stopping)).isSuccess());
-      first.replication.membership().transferLeadership(TIMEOUT);
+      first.replication.membership().transferLeadership(TIMEOUT, "a test");
       TestCluster.until("the other voter leads", () -> second.consensus().isLeader());
 
       // Alone, the last member wins no pre-vote. So only a transfer raises its term.

@@ -117,7 +117,7 @@ class PipelineIT {
     // As if the store never finished a commit.
     replication("n1").log().applying(true);
     CompletableFuture<?> put = Nodes.putAsync(cluster.node("n1"), "k", "");
-    replication("n1").membership().transferLeadership(Nodes.TIMEOUT);
+    replication("n1").membership().transferLeadership(Nodes.TIMEOUT, "a test");
     Nodes.get(put);
     assertEquals(List.of("first", "k"), Nodes.keys(cluster.node("n2")));
   }

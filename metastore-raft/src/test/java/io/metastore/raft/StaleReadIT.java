@@ -166,7 +166,7 @@ class StaleReadIT {
               .forEach(
                   node ->
                       assertDoesNotThrow(
-                          () -> node.replication.membership().transferLeadership(Nodes.TIMEOUT)));
+                          () -> node.replication.membership().transferLeadership(Nodes.TIMEOUT, "a test")));
           return hasWinnerAfter(nodes, term);
         });
   }

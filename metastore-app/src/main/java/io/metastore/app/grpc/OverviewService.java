@@ -8,12 +8,15 @@ import io.metastore.core.auth.AuthState;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.auth.Permissions;
 import io.metastore.core.message.CallerReport;
+import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.KeyInterval;
+import io.metastore.core.message.OverviewRequest;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Overview service: the caller's permissions, the state and traffic of all members, the sizes of
+ * Overview service: the caller's permissions, the state, events and traffic of all members, the sizes of
  * keys, and the origins of revisions. Thread-safe.
  */
 final class OverviewService {
@@ -34,13 +37,19 @@ final class OverviewService {
             .callers()
             .requiring(
                 Permissions::requireUser,
-                (caller, request, timeout) -> stores.reports().cluster(timeout)));
+                (caller, request, timeout) -> cluster(request, timeout)));
     methods.addForAdmins(
         OverviewGrpc.getTrafficMethod(),
         (store, request, timeout) -> stores.reports().traffic(timeout));
     methods.addStored(OverviewGrpc.getOriginsMethod(), MetadataStore::origins);
     methods.addStored(OverviewGrpc.getRevisionAtMethod(), MetadataStore::revisionAt);
     methods.addStored(OverviewGrpc.getKeySizesMethod(), MetadataStore::keySizes);
+  }
+
+  private CompletableFuture<ClusterReport> cluster(OverviewRequest request, Duration timeout) {
+    return request.getEventsMax() > 0
+        ? stores.reports().events(request.getEventsMax(), timeout)
+        : stores.reports().cluster(timeout);
   }
 
   private CallerReport describe(Identity caller) {

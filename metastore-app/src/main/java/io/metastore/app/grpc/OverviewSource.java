@@ -14,6 +14,9 @@ public interface OverviewSource {
   /** Asks each member for its state. */
   CompletableFuture<ClusterReport> cluster(Duration timeout);
 
+  /** Asks each member for so many of its newest events. */
+  CompletableFuture<ClusterReport> events(int count, Duration timeout);
+
   /** Asks each member for the traffic of its clients. */
   CompletableFuture<TrafficReport> traffic(Duration timeout);
 }

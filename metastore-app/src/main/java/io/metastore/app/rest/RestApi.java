@@ -57,6 +57,7 @@ public final class RestApi implements Endpoint {
           Route.of("/members/{id}", Map.of("DELETE", MemberResource::remove)),
           Route.of("/members/{id}/promote", Map.of("POST", MemberResource::promote)),
           Route.of("/cluster", Map.of("GET", ClusterResource::read)),
+          Route.of("/events", Map.of("GET", EventResource::list)),
           Route.of("/top", Map.of("GET", TrafficResource::read)),
           Route.of("/session", Map.of("GET", SessionResource::read)),
           Route.of("/users", Map.of("GET", UserResource::list, "POST", UserResource::add)),

@@ -59,6 +59,11 @@ record NodeOverview(Node node) implements OverviewSource {
   }
 
   @Override
+  public CompletableFuture<ClusterReport> events(int count, Duration timeout) {
+    return collect(STATUS.toBuilder().setEventsMax(count).build(), timeout, member -> true);
+  }
+
+  @Override
   public CompletableFuture<TrafficReport> traffic(Duration timeout) {
     // The rest of the caller's time is for the sum and its way back.
     long waitMillis = Math.min(TRAFFIC_ANSWER_MAX.toMillis(), timeout.toMillis() * 3 / 4);

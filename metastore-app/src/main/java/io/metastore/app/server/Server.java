@@ -185,10 +185,13 @@ public final class Server implements AutoCloseable {
     LogLine.info(LOG)
         .addKeyValue("name", name)
         .addKeyValue("budget-mib", memory.bytes() >> 20)
-        .addKeyValue("heap-mib", memory.describe(MemoryShare.Area.HEAP))
-        .addKeyValue("network-mib", memory.describe(MemoryShare.Area.NETWORK))
         .addKeyValue("engine-mib", memory.sum(MemoryShare.Area.ENGINE) >> 20)
         .log("memory limits");
+    LogLine.debug(LOG)
+        .addKeyValue("name", name)
+        .addKeyValue("heap-mib", memory.describe(MemoryShare.Area.HEAP))
+        .addKeyValue("network-mib", memory.describe(MemoryShare.Area.NETWORK))
+        .log("sizes of queues, caches and buffers");
     CompletableFuture<Void> ready = node.ready().thenCompose(current -> rootExists);
     if (!ready.isDone()) {
       log(config, "listening for clients, waiting for the cluster");
@@ -281,7 +284,7 @@ public final class Server implements AutoCloseable {
       LogLine.info(LOG).addKeyValue("name", name).log("stopping");
 
       frontEnd.drain();
-      LogLine.info(LOG).addKeyValue("name", name).log("client port drained");
+      LogLine.debug(LOG).addKeyValue("name", name).log("client port drained");
       try {
         node.close();
       } finally {

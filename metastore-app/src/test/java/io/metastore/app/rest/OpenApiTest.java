@@ -238,6 +238,7 @@ final class OpenApiTest {
             "/changes/h/?since=2020-01-01T00:00:00+01:00&until=2999-01-01&zone=Asia/Tokyo",
             "/revision?at=now",
             "/cluster",
+            "/events?since=2020-01-01&zone=Asia/Tokyo&limit=1",
             "/top",
             "/session")) {
       check(document, server, 200, "GET " + target, none);

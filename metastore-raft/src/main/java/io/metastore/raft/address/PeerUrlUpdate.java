@@ -107,6 +107,7 @@ public record PeerUrlUpdate(
     wanted.forEach(url -> update.addPeerURLs(url.toString()));
     var unused = cluster.memberUpdate(update.build(), CALL_MAX).get();
     LogLine.info(LOG)
+        .asEvent()
         .addKeyValue("name", options.name())
         .addKeyValue("from", listed)
         .addKeyValue("to", wanted)

@@ -61,6 +61,7 @@ final class ArchiveAlarm {
     String reason = FileErrors.describe(cause);
     if (addReason(work, reason)) {
       LogLine.warn(LOG)
+          .asEvent()
           .addKeyValue("name", name)
           .addKeyValue("part", work)
           .addKeyValue("because", reason)
@@ -94,6 +95,7 @@ final class ArchiveAlarm {
   void succeeded(Work work) {
     if (endOutage(work)) {
       LogLine.info(LOG)
+          .asEvent()
           .addKeyValue("name", name)
           .addKeyValue("part", work)
           .log(

@@ -139,6 +139,7 @@ final class ArchiveSnapshots implements SnapshotLayout {
   private void damaged(BackupException fault) {
     metrics.archiveDamaged();
     LogLine.warn(LOG)
+        .asEvent()
         .addKeyValue("name", member.name())
         .addKeyValue("because", fault.getMessage())
         .log(
@@ -159,6 +160,7 @@ final class ArchiveSnapshots implements SnapshotLayout {
     } catch (IOException e) {
       if (!Thread.currentThread().isInterrupted() && alarm.failingFor().isZero()) {
         LogLine.warn(LOG)
+            .asEvent()
             .addKeyValue("name", member.name())
             .addKeyValue("because", FileErrors.describe(e))
             .log("old files not removed from the archive; the next snapshot tries again");

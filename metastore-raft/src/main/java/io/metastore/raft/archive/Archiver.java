@@ -398,6 +398,7 @@ public final class Archiver {
                 .build(),
             member.temporary());
     LogLine.at(LOG, known.isEmpty() ? Level.INFO : Level.WARN)
+        .asEvent()
         .addKeyValue("name", member.name())
         .addKeyValue("series", begun.series().name())
         .addKeyValue("revision", state.revision())

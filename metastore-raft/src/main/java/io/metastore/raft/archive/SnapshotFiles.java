@@ -75,6 +75,7 @@ public final class SnapshotFiles implements SnapshotLayout {
             .noneMatch(one -> one.getClusterId() == snapshot.getClusterId())) {
       strangerReported = true;
       LogLine.warn(LOG)
+          .asEvent()
           .addKeyValue("directory", folder.directory())
           .addKeyValue("revision", snapshot.getRevision())
           .log("there are snapshots of another history, which may be lost data; they are kept");
@@ -143,6 +144,7 @@ public final class SnapshotFiles implements SnapshotLayout {
     } catch (IOException e) {
       if (!Thread.currentThread().isInterrupted()) {
         LogLine.warn(LOG)
+            .asEvent()
             .addKeyValue("directory", folder.directory())
             .addKeyValue("because", FileErrors.describe(e))
             .log("old snapshots not deleted; the next snapshot tries again");
@@ -160,6 +162,7 @@ public final class SnapshotFiles implements SnapshotLayout {
     String reason = FileErrors.describe(cause);
     metrics.snapshotFailed(reason);
     LogLine.warn(LOG)
+        .asEvent()
         .addKeyValue("directory", folder.directory())
         .addKeyValue("because", reason)
         .addKeyValue("next-try", nextTry)

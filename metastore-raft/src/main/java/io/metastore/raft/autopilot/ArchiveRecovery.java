@@ -108,6 +108,7 @@ final class ArchiveRecovery {
             "it has no data. For an empty cluster, restart all instances with empty directories, and without join-only");
       }
       LogLine.warn(LOG)
+          .asEvent()
           .addKeyValue("name", options.member().name())
           .addKeyValue("archive", archive)
           .log("the archive has no data, so the cluster begins empty");
@@ -156,6 +157,7 @@ final class ArchiveRecovery {
     MemberRestore.Restored restored =
         MemberRestore.of(options, cluster).recover(end.series(), bump);
     LogLine.warn(LOG)
+        .asEvent()
         .addKeyValue("name", options.member().name())
         .addKeyValue("data-until", Instant.ofEpochMilli(end.mark().getEnd().getTimeMillis()))
         .addKeyValue("archived-revision", restored.revision() - bump)

@@ -56,6 +56,7 @@ record Copies(NodeOptions options) {
     }
     SetAside.move(directory(), former.memberId());
     LogLine.warn(LOG)
+        .asEvent()
         .addKeyValue("name", options.member().name())
         .addKeyValue("former-data", folder)
         .log("this instance has set its data aside, and copies those of the cluster");

@@ -179,6 +179,7 @@ final class QuorumRecovery {
           MemberRestore.of(options, cluster)
               .runAsSuccessor(source.contents(), jumps * REVISION_BUMP, lostCluster);
       LogLine.warn(LOG)
+          .asEvent()
           .addKeyValue("name", member.name())
           .addKeyValue("revision", restored.revision())
           .addKeyValue("former-data", former)

@@ -92,9 +92,10 @@ final class Steering {
         if (move.isPresent()) {
           var unused = begin(move.get()).get();
           LogLine.info(LOG)
+              .asEvent()
               .addKeyValue("name", own.name())
               .addKeyValue("change", move.get().measure())
-              .addKeyValue("member-id", MemberIds.hex(move.get().member()))
+              .addKeyValue("member", MemberIds.hex(move.get().member()))
               .log("automatic change of the members");
         }
       }

@@ -43,6 +43,7 @@ final class VoterShortage {
     boolean lostRedundancy = lastCount >= REDUNDANT && voters < REDUNDANT;
     if (lostRedundancy || (missing > 0 && voters != lastCount)) {
       LogLine.warn(LOG)
+          .asEvent()
           .addKeyValue("name", name)
           .addKeyValue("voters", voters)
           .addKeyValue("wanted", wanted)

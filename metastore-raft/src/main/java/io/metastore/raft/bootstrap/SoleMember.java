@@ -96,6 +96,7 @@ final class SoleMember {
       directory.moveTo(sole);
     }
     LogLine.warn(LOG)
+        .asEvent()
         .addKeyValue("name", old.name())
         .addKeyValue("old-cluster-id", MemberIds.hex(old.clusterId()))
         .addKeyValue("cluster-id", MemberIds.hex(sole.clusterId()))

@@ -99,6 +99,7 @@ public final class NodeStorage {
       return false;
     }
     LogLine.warn(LOG)
+        .asEvent()
         .addKeyValue("because", String.valueOf(damage.getMessage()).split("; ", 2)[0])
         .log("damaged entries removed from the log; the store has them all, but check the disk");
     return true;

@@ -140,6 +140,7 @@ public final class StoreFolders {
       if (Files.isDirectory(kept, LinkOption.NOFOLLOW_LINKS)) {
         FileTrees.delete(kept);
         LogLine.warn(LOG)
+            .asEvent()
             .addKeyValue("folder", kept)
             .log("replaced store deleted, because the disk needs its room");
       }

@@ -141,7 +141,8 @@ public final class SpaceAlarm {
   }
 
   private LogLine line(LogLine line, AlarmMember alarm) {
-    return line.addKeyValue("name", name)
+    return line.asEvent()
+        .addKeyValue("name", name)
         .addKeyValue("alarm-id", Long.toUnsignedString(alarm.getMemberID()));
   }
 

@@ -34,7 +34,7 @@ public final class SpaceWarning {
       return false;
     }
     dueNanos = nowNanos + INTERVAL.toNanos();
-    describe(LogLine.warn(LOG).addKeyValue("name", name), low.get())
+    describe(LogLine.warn(LOG).asEvent().addKeyValue("name", name), low.get())
         .log("the disk is running out of space, puts are refused below the reserve: " + REMEDY);
     return true;
   }

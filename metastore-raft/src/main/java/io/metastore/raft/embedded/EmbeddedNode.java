@@ -5,6 +5,7 @@ import io.metastore.api.error.RefusedException;
 import io.metastore.api.host.TaskErrors;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.task.Ticks;
+import io.metastore.protocol.logging.EventLog;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.Node;
 import io.metastore.raft.ProgramGate;
@@ -106,7 +107,14 @@ final class EmbeddedNode implements AutoCloseable {
   /** Starts the first run. */
   static EmbeddedNode start(NodeOptions options, Duration firstPause, Start start)
       throws StartException, InterruptedException {
-    EmbeddedNode embedded = new EmbeddedNode(options, firstPause, start, start.run());
+    // All runs share one list, so it tells why the member has started again.
+    EventLog callers = EventLog.bind(EventLog.of(options.member().dataDirectory()));
+    EmbeddedNode embedded;
+    try {
+      embedded = new EmbeddedNode(options, firstPause, start, start.run());
+    } finally {
+      EventLog.bind(callers);
+    }
     var unused =
         embedded.failure.whenComplete((done, failed) -> embedded.run.successor().cancel(false));
     embedded.scope.fork("restart", embedded::supervise);

@@ -251,6 +251,7 @@ public final class PeerHandshake implements Handshake {
     forks.renounce(own, above, theirs.getLog());
     if (own.getAdmitted()) {
       LogLine.warn(LOG)
+          .asEvent()
           .addKeyValue("member-id", MemberIds.hex(self))
           .addKeyValue("witness", MemberIds.hex(witness))
           .addKeyValue("because", because)

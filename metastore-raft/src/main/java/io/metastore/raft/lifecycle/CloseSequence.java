@@ -15,7 +15,7 @@ import org.slf4j.event.Level;
 /**
  * Steps that close a node's parts. The planned steps run first, in their order. Then the parts that
  * were added when they were opened are closed, the last one first. Each step has a deadline and a
- * log line. A step that fails or hangs is noted and does not keep the later ones from running.
+ * line at debug level. A step that fails or hangs is a warning, and does not keep the later ones from running.
  *
  * <p>Belongs to one thread at a time.
  */
@@ -29,7 +29,7 @@ public final class CloseSequence {
   private final Deque<Step> planned = new ArrayDeque<>();
   private final Deque<Step> opened = new ArrayDeque<>();
   private @Nullable Exception firstFailure;
-  private Level level = Level.INFO;
+  private Level failureLevel = Level.WARN;
   private boolean hangs;
 
   /**
@@ -86,13 +86,13 @@ public final class CloseSequence {
   }
 
   /**
-   * Runs all steps after a failed start. Logs them at debug level only, so that the operator reads
+   * Runs all steps after a failed start. Logs even their failures at debug level, so that the operator reads
    * one line.
    *
    * @param cause the failure of the start; gets the failures of the steps as suppressed
    */
   public void abandon(Throwable cause) {
-    level = Level.DEBUG;
+    failureLevel = Level.DEBUG;
     run().ifPresent(cause::addSuppressed);
   }
 
@@ -111,12 +111,12 @@ public final class CloseSequence {
       failure = asException(step.name(), e);
       note(failure);
     }
-    LogLine.at(LOG, level)
+    LogLine.at(LOG, failure == null ? Level.DEBUG : failureLevel)
         .addKeyValue("name", node)
         .addKeyValue("step", step.name())
         .addKeyValue("took-ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started))
         .addKeyValue("outcome", failure == null ? "ok" : failure.toString())
-        .log("closed");
+        .log(failure == null ? "closed" : "not closed cleanly");
   }
 
   private void runForked(String part, TaskScope.Task action) throws Exception {

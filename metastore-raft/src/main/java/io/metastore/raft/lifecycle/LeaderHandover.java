@@ -35,7 +35,7 @@ public final class LeaderHandover {
     if (!log.status().isLeader() || !log.hasQuorum()) {
       return;
     }
-    membership.transferLeadership(transferMax);
+    membership.transferLeadership(transferMax, "this member stops");
     ConsensusStatus after = log.status();
     if (after.hasLeader() && !after.isLeader()) {
       try {

@@ -189,11 +189,12 @@ public final class Readiness implements AutoCloseable {
     boolean farBehind = state().isFarBehind();
     if (farBehind && !loggedFarBehind) {
       LogLine.warn(LOG)
+          .asEvent()
           .addKeyValue("name", name)
           .addKeyValue("lag-ms", state().replicaLag().toMillis())
           .log("replica is cut off or far behind, and not ready");
     } else if (!farBehind && loggedFarBehind) {
-      LogLine.info(LOG).addKeyValue("name", name).log("replica has caught up");
+      LogLine.info(LOG).asEvent().addKeyValue("name", name).log("replica has caught up");
     }
     loggedFarBehind = farBehind;
   }

@@ -45,6 +45,7 @@ public final class DamageMark {
       return Optional.empty();
     }
     LogLine.info(LOG)
+        .asEvent()
         .addKeyValue("name", name)
         .log("damage has stopped the last run, verifying the store");
     if (new FileVerifier(name, engine, FileVerifier.SOON).verify(true)) {

@@ -108,8 +108,9 @@ public final class DamageResponse {
       return true;
     } catch (IOException e) {
       LogLine.warn(LOG)
+          .asEvent()
           .addKeyValue("name", name)
-          .addKeyValue("because", FileErrors.describeRootCause(e))
+          .addLogOnly("because", FileErrors.describeRootCause(e))
           .log("store not replaced, the member goes on with it");
       return false;
     }
@@ -143,8 +144,9 @@ public final class DamageResponse {
     reported = damage;
     reportedNanos = now;
     LogLine.error(LOG)
+        .asEvent()
         .addKeyValue("name", name)
-        .addKeyValue("because", String.valueOf(damage.getMessage()))
+        .addLogOnly("because", String.valueOf(damage.getMessage()))
         .addKeyValue("room-for-a-copy", hasRoom())
         .log(
             "the store of this member is damaged; it stays until an intact member can send a copy");

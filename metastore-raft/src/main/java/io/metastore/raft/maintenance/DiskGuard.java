@@ -91,6 +91,7 @@ public final class DiskGuard {
         long nanos = disk.stalledFor().toNanos();
         parts.metrics().diskStalled(disk.name(), nanos);
         LogLine.warn(LOG)
+            .asEvent()
             .addKeyValue("name", name)
             .addKeyValue("disk", disk.name())
             .addKeyValue("path", disk.path())
@@ -99,6 +100,7 @@ public final class DiskGuard {
       }
       case WORKS_AGAIN ->
           LogLine.info(LOG)
+              .asEvent()
               .addKeyValue("name", name)
               .addKeyValue("disk", disk.name())
               .addKeyValue("path", disk.path())

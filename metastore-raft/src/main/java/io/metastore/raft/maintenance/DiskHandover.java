@@ -106,6 +106,7 @@ public final class DiskHandover {
         // Also if the transfer fails, because each attempt holds the writes up.
         pause = pause.next(member.nanoTime());
         LogLine.warn(LOG)
+            .asEvent()
             .addKeyValue("name", name)
             .addKeyValue("path", disks.logPath())
             .log(
@@ -120,6 +121,7 @@ public final class DiskHandover {
     if (term != warnedTerm) {
       warnedTerm = term;
       LogLine.warn(LOG)
+          .asEvent()
           .addKeyValue("name", name)
           .addKeyValue("term", term)
           .log(

@@ -83,6 +83,7 @@ public final class SpaceGuard implements SpaceAlarm.Cluster {
   private void watch(DiskReserve store, DiskReserve log) throws InterruptedException {
     SpaceWarning warning = new SpaceWarning(name, System.nanoTime());
     SpaceAlarm alarm = new SpaceAlarm(name, this);
+    AlarmLog alarmLog = new AlarmLog(name);
     EarlyFlushes flushes = new EarlyFlushes(LogRetention.FLUSHES_MAX, System.nanoTime());
     while (true) {
       long borrowedBytes =
@@ -96,6 +97,7 @@ public final class SpaceGuard implements SpaceAlarm.Cluster {
       // A second store on one member must not stop the puts of the whole cluster.
       alarm.update(
           disks.stream().map(disk -> disk.after(disks.getFirst(), borrowedBytes)).toList(), now);
+      alarmLog.update(alarms());
       if (flushes.isDue(disks, flusher.loggedBytes(), flusher.unflushedBytes(), now)) {
         flusher.request();
       }

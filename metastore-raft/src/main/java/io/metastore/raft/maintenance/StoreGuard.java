@@ -129,6 +129,7 @@ public final class StoreGuard {
   /** Reports a difference. Returns true if this member's store is the wrong one. */
   private boolean report(Divergence found) {
     LogLine.error(LOG)
+        .asEvent()
         .addKeyValue("name", name)
         .addKeyValue("since", found.where())
         .addKeyValue("keyspaces", found.keyspaces())
@@ -163,7 +164,7 @@ public final class StoreGuard {
     try {
       while (parts.log().status().isLeader()) {
         requireReason();
-        parts.membership().transferLeadership(HANDOVER_MAX);
+        parts.membership().transferLeadership(HANDOVER_MAX, "this member repairs its store");
         TaskScope.pause(STEP_INTERVAL.toNanos());
       }
       replacement.keepPresentStore();
@@ -195,6 +196,7 @@ public final class StoreGuard {
   private void replaced() {
     check.storeReplaced();
     LogLine.info(LOG)
+        .asEvent()
         .addKeyValue("name", name)
         .addKeyValue("revision", parts.views().state().revision())
         .addKeyValue("wrong-store", mark.resolveSibling(StoreFolders.REPLACED))
@@ -206,7 +208,7 @@ public final class StoreGuard {
     ConsensusStatus status = parts.log().status();
     if (status.isLeader()) {
       // A leader that applies no entries would hold up the whole cluster.
-      parts.membership().transferLeadership(HANDOVER_MAX);
+      parts.membership().transferLeadership(HANDOVER_MAX, "this member repairs its store");
       return Optional.empty();
     }
     return status.hasLeader() ? parts.ratis().target(status.leaderId()) : Optional.empty();

@@ -160,6 +160,7 @@ public final class StoreMaintenance {
       Optional<ErrorCode> error =
           changeAlarm(AlarmRequest.AlarmAction.ACTIVATE, consensus.get().memberId());
       LogLine.warn(LOG)
+          .asEvent()
           .addKeyValue("outcome", error.map(ErrorCode::name).orElse("ok"))
           .log("store above its quota, raising the NOSPACE alarm");
     }
@@ -193,6 +194,7 @@ public final class StoreMaintenance {
       if (alarm.getAlarm() == AlarmType.NOSPACE && responsible && quota.hasRoomAgain()) {
         Optional<ErrorCode> error = changeAlarm(AlarmRequest.AlarmAction.DEACTIVATE, member);
         LogLine.info(LOG)
+            .asEvent()
             .addKeyValue("outcome", error.map(ErrorCode::name).orElse("ok"))
             .addKeyValue("alarm-id", Long.toUnsignedString(member))
             .log("store below its quota, disarming the NOSPACE alarm");

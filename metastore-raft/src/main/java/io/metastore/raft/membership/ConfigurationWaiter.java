@@ -103,6 +103,7 @@ final class ConfigurationWaiter {
     }
     if (!questions.isEmpty() && !removed.isDone()) {
       LogLine.info(LOG)
+          .asEvent()
           .addKeyValue("name", options.member().name())
           .log("this member was removed, it stops when the others no longer need its vote");
       try {

@@ -1,6 +1,8 @@
 package io.metastore.raft.membership;
 
 import io.metastore.api.error.MetastoreException;
+import io.metastore.protocol.logging.LogLine;
+import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.log.Followers;
 import java.time.Duration;
 import java.util.Comparator;
@@ -39,8 +41,22 @@ final class LeaderTransfers {
     return log.configuration().isVoter(member) && log.followers().isActive(member, electionTimeout);
   }
 
-  /** Offers the leadership to one voter. Returns false if the voter does not lead in time. */
-  boolean to(long voter, Deadline deadline) throws InterruptedException {
+  /**
+   * Offers the leadership to one voter. Returns false if the voter does not lead in time.
+   *
+   * @param because the reason, for the log
+   */
+  boolean to(long voter, Deadline deadline, String because) throws InterruptedException {
+    boolean leads = offer(voter, deadline);
+    LogLine.info(LOG)
+        .asEvent()
+        .addKeyValue("to", MemberIds.hex(voter))
+        .addKeyValue("because", because)
+        .log(leads ? "leadership handed over" : "leadership offered, but not taken in time");
+    return leads;
+  }
+
+  private boolean offer(long voter, Deadline deadline) throws InterruptedException {
     try {
       // No transfer begins while the configuration changes.
       deadline.until(() -> log.configuration().settled());
@@ -53,14 +69,14 @@ final class LeaderTransfers {
   }
 
   /** Offers the leadership to one voter after the other, until one leads or the time has passed. */
-  void toAny(Deadline deadline) throws InterruptedException {
-    toAny(deadline, voter -> true);
+  void toAny(Deadline deadline, String because) throws InterruptedException {
+    toAny(deadline, voter -> true, because);
   }
 
   /** Does the same among some of the voters. */
-  void toAny(Deadline deadline, Predicate<Long> eligible) throws InterruptedException {
+  void toAny(Deadline deadline, Predicate<Long> eligible, String because) throws InterruptedException {
     for (long voter : successors().stream().filter(eligible).toList()) {
-      if (deadline.left().toMillis() == 0 || to(voter, deadline)) {
+      if (deadline.left().toMillis() == 0 || to(voter, deadline, because)) {
         return;
       }
       unwilling.add(voter);

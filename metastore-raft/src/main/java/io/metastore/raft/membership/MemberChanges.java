@@ -14,6 +14,7 @@ import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.task.Failures;
 import io.metastore.protocol.logging.LogLine;
+import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.peer.PeerClient;
 import java.time.Duration;
 import java.util.List;
@@ -73,10 +74,28 @@ record MemberChanges(
   /** Executes a change as the leader. Returns the members after it. */
   List<Member> execute(MemberCommand change, Deadline deadline) throws InterruptedException {
     long term = confirmLeadership(deadline);
+    List<Member> before = members.table();
     List<Member> after = changeTable(change, term, deadline);
     deadline.until(() -> isInForce(change));
-    LogLine.info(LOG).addKeyValue("change", change.getChangeCase()).log("members changed");
+    report(change, before);
     return after;
+  }
+
+  private static void report(MemberCommand change, List<Member> before) {
+    LogLine line = LogLine.info(LOG).asEvent().addKeyValue("change", change.getChangeCase());
+    if (change.hasAdd() || change.hasUpdate()) {
+      Member member = change.hasAdd() ? change.getAdd() : change.getUpdate();
+      line.addKeyValue("member-id", MemberIds.hex(member.getID()))
+          .addKeyValue("peer-urls", String.join(",", member.getPeerURLsList()));
+    } else if (change.hasRemove() || change.hasPromote()) {
+      long member = change.hasRemove() ? change.getRemove() : change.getPromote();
+      // Nobody can look up the name of a removed member later.
+      line.addKeyValue("member-id", MemberIds.hex(member));
+      before.stream()
+          .filter(one -> one.getID() == member && !one.getName().isEmpty())
+          .forEach(one -> line.addKeyValue("member", one.getName()));
+    }
+    line.log("members changed");
   }
 
   /** Returns the term in which this member leads. Its table then has every committed change. */
@@ -131,7 +150,7 @@ record MemberChanges(
     }
     if (ownRemoval) {
       // A removed leader could not answer the request. The next leader checks it anew.
-      reconfigurer.transfers().toAny(deadline);
+      reconfigurer.transfers().toAny(deadline, "this member is being removed");
       throw MetastoreException.of(ErrorCode.NO_LEADER);
     }
     return switch (deadline.await(propose(change, term, deadline.left()))) {
@@ -199,7 +218,7 @@ record MemberChanges(
     deadline.until(() -> transfers.isActiveVoter(voter) || consensus.status().leaderId() == voter);
     // In a later term, this transfer could undo a newer one.
     boolean moved =
-        reconfigurer.exclusively(deadline, end -> leads(term) && transfers.to(voter, end));
+        reconfigurer.exclusively(deadline, end -> leads(term) && transfers.to(voter, end, "a move was requested"));
     // A slow voter may still win its election after the transfer was given up.
     deadline.until(() -> moved || consensus.status().leaderId() == voter);
   }

@@ -216,15 +216,17 @@ public final class Membership implements AutoCloseable {
    * Transfers leadership to the most advanced voter, so that the others need not wait for an
    * election timeout. If it refuses, the next one is asked. Returns when one leads, all have
    * refused, or the time has passed.
+   *
+   * @param because the reason, for the log
    */
-  public void transferLeadership(Duration timeout) throws InterruptedException {
-    transferLeadership(timeout, voter -> true);
+  public void transferLeadership(Duration timeout, String because) throws InterruptedException {
+    transferLeadership(timeout, voter -> true, because);
   }
 
   /** Does the same among some of the voters. */
-  public void transferLeadership(Duration timeout, Predicate<Long> eligible)
+  public void transferLeadership(Duration timeout, Predicate<Long> eligible, String because)
       throws InterruptedException {
-    reconfigurer.transfers().toAny(Deadline.after(timeout), eligible);
+    reconfigurer.transfers().toAny(Deadline.after(timeout), eligible, because);
   }
 
   /** Accepts no more changes. */

@@ -154,10 +154,11 @@ final class Reconfigurer {
 
   private void change(ClusterLog.Configuration now, List<Member> next) throws InterruptedException {
     if (next.stream().noneMatch(member -> member.getID() == self)) {
-      transfers.toAny(Deadline.after(TRANSFER_MAX));
+      transfers.toAny(Deadline.after(TRANSFER_MAX), "this member is being removed");
       return;
     }
     LogLine.info(LOG)
+        .asEvent()
         .addKeyValue("from", roles(now.members()))
         .addKeyValue("to", roles(next))
         .log("configuration changes");
@@ -175,7 +176,7 @@ final class Reconfigurer {
       LogLine.warn(LOG)
           .addKeyValue("member-id", MemberIds.hex(self))
           .log("most voters cannot connect to this leader's peer URL, transferring the leadership");
-      transfers.toAny(Deadline.after(TRANSFER_MAX));
+      transfers.toAny(Deadline.after(TRANSFER_MAX), "most voters cannot connect to this member");
       // Writes wait during a transfer, so one that fails must not be repeated at once.
       TaskScope.pause(TRANSFER_MAX.toNanos());
     }

@@ -2,6 +2,7 @@ package io.metastore.raft.peer;
 
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.task.Ticks;
+import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.MemberIds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,7 +63,7 @@ public final class PeerHealthLog {
   /** Starts the task in a scope. */
   public void start(TaskScope scope, Supplier<Observation> observer) {
     scope.forkRetrying(
-        "peer-health", Ticks.every(INTERVAL, () -> changes(observer.get()).forEach(LOG::info)));
+        "peer-health", Ticks.every(INTERVAL, () -> changes(observer.get()).forEach(line -> LogLine.info(LOG).asEvent().log(line))));
   }
 
   /** Returns a line for each change since the last observation. */

@@ -149,6 +149,7 @@ public final class StoreReplacement {
     // A platform thread: closing an engine is a long native call.
     scope.forkPlatform("retired-store", () -> remove(before, oldFolder, keep));
     LogLine.info(LOG)
+        .asEvent()
         .addKeyValue("applied-index", snapshot.state().appliedIndex())
         .addKeyValue("revision", snapshot.state().revision())
         .log("store replaced by a snapshot");

@@ -1,6 +1,7 @@
 package io.metastore.core.task;
 
 import io.metastore.api.host.TaskErrors;
+import io.metastore.protocol.logging.EventLog;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -43,6 +44,8 @@ public final class TaskScope implements AutoCloseable {
   private final @Nullable Consumer<Throwable> failureListener;
 
   private final Consumer<Throwable> handler;
+  // The tasks belong to the same member as the thread that opens the scope.
+  private final @Nullable EventLog events = EventLog.current();
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition threadEnded = lock.newCondition();
   // Guarded by lock, like all fields below.
@@ -201,6 +204,7 @@ public final class TaskScope implements AutoCloseable {
 
   private void run(Task body) {
     try {
+      EventLog.bind(events);
       body.run();
     } catch (Throwable t) {
       TaskErrors.handle(t, handler);

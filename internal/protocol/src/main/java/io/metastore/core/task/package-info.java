@@ -15,7 +15,7 @@
  * io.metastore.core.task.ThreadPool} runs the work of requests that would hold the carrier of a
  * virtual thread, and {@link io.metastore.core.task.ScopeTimer} has delays and timeouts. A {@link
  * io.metastore.core.task.Burst} saves hand-overs between threads. This package may use only the
- * API's errors.
+ * API's errors and the log.
  */
 @NullMarked
 package io.metastore.core.task;

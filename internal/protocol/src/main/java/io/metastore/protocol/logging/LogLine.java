@@ -2,7 +2,9 @@ package io.metastore.protocol.logging;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
@@ -22,12 +24,13 @@ public final class LogLine {
           && Arrays.stream(Logger.class.getMethods())
               .anyMatch(one -> one.getName().equals("atLevel"));
 
-  private record Pair(String key, @Nullable Object value) {}
+  private record Pair(String key, @Nullable Object value, boolean logOnly) {}
 
   private final Logger logger;
   private final Level level;
   private final List<Pair> pairs = new ArrayList<>();
   private @Nullable Throwable cause;
+  private boolean isEvent;
 
   private LogLine(Logger logger, Level level) {
     this.logger = logger;
@@ -61,7 +64,22 @@ public final class LogLine {
 
   /** Adds a key and its value. */
   public LogLine addKeyValue(String key, @Nullable Object value) {
-    pairs.add(new Pair(key, value));
+    pairs.add(new Pair(key, value, /* logOnly= */ false));
+    return this;
+  }
+
+  /** Adds a value that may contain clients' keys or values. An event only refers to the log. */
+  public LogLine addLogOnly(String key, @Nullable Object value) {
+    pairs.add(new Pair(key, value, /* logOnly= */ true));
+    return this;
+  }
+
+  /**
+   * Also adds the line to its member's {@link EventLog}, whatever levels the log has enabled. Every
+   * user of the cluster can read it there.
+   */
+  public LogLine asEvent() {
+    isEvent = true;
     return this;
   }
 
@@ -77,11 +95,24 @@ public final class LogLine {
    * @param message text with a {@code {}} for each argument
    */
   public void log(String message, @Nullable Object... arguments) {
+    EventLog events = isEvent ? EventLog.current() : null;
+    if (events != null) {
+      events.add(level, MessageFormatter.arrayFormat(message, arguments).getMessage(), details());
+    }
     if (FLUENT) {
       logFluently(message, arguments);
     } else {
       logAsText(message, arguments);
     }
+  }
+
+  private Map<String, String> details() {
+    Map<String, String> details = new LinkedHashMap<>();
+    for (Pair pair : pairs) {
+      details.put(pair.key(), pair.logOnly() ? "(in the log)" : String.valueOf(pair.value()));
+    }
+    details.remove("name"); // that of the member, which has the event
+    return details;
   }
 
   // The JVM resolves the types of SLF4J 2 only when this method runs.

@@ -34,6 +34,7 @@ public final class ClientCommands {
   public static Map<String, Supplier<Object>> forCluster(StandardStreams streams) {
     Map<String, Supplier<Object>> all = new LinkedHashMap<>();
     all.put("status", () -> line(new StatusCommand(), streams));
+    all.put("events", () -> line(new EventsCommand(), streams));
     all.put("top", () -> line(new TopCommand(), streams));
     all.put("member", () -> line(new MemberCommand(), streams));
     all.put("alarm", () -> line(new AlarmCommand(), streams));

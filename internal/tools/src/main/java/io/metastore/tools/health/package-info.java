@@ -1,5 +1,6 @@
 /**
- * The rules that find a cluster's problems, for {@code metastore status} and the REST API.
+ * The rules that find a cluster's problems, and the merge of its members' events, for the command
+ * line and the REST API.
  *
  * <p>Everything here is immutable, and uses only the messages of the protocol.
  */

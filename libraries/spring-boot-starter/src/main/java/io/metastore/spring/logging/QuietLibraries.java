@@ -20,9 +20,7 @@ final class QuietLibraries implements ApplicationListener<ApplicationEnvironment
       Map.of(
           RELOCATED + "org.apache.ratis", LogLevel.ERROR,
           RELOCATED + "io.grpc", LogLevel.ERROR,
-          RELOCATED + "io.netty", LogLevel.ERROR,
-          // It has a line for each step of a close.
-          RELOCATED + "raft.lifecycle.CloseSequence", LogLevel.WARN);
+          RELOCATED + "io.netty", LogLevel.ERROR);
 
   @Override
   public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {

@@ -118,6 +118,7 @@ public final class Failover {
       return false;
     }
     LogLine.info(LOG)
+        .asEvent()
         .addKeyValue("name", peers.settings().member().identity().name())
         .addKeyValue("leader", MemberIds.hex(RatisIds.member(absence.leader())))
         .log("leader refuses connections, standing for election");

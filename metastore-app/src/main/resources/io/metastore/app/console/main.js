@@ -13,6 +13,7 @@ import { LeasesPage } from './pages/leases.js';
 import { LocksPage } from './pages/locks.js';
 import { LoginPage } from './pages/login.js';
 import { TopPage } from './pages/top.js';
+import { Drafts } from './parts/drafts.js';
 import { Icon } from './parts/icon.js';
 import { Empty, Failure } from './parts/states.js';
 import { Name } from './parts/text.js';
@@ -128,6 +129,7 @@ function Console() {
         <${Header} session=${session} page=${page} live=${!error} />
         <main tabindex="-1">
           ${!refused && html`<${Failure} error=${error} />`}
+          <${Drafts} page=${page} place=${place} />
           <${Page} place=${place} />
           <div role="status">
             ${report.message &&

@@ -95,6 +95,13 @@ final class ConsoleIT {
   }
 
   @Test
+  void withUnsavedTextAndWithoutAQuorum() throws Exception {
+    start("http", name -> List.of());
+    run("drafts.test.js");
+    run("events.test.js");
+  }
+
+  @Test
   void withAPast() throws Exception {
     Installed.require(Path.of("/usr/bin/faketime"), "faketime");
     Path clock = folder.resolve("clock");

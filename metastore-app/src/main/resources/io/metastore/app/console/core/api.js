@@ -16,6 +16,15 @@ import { encode, fromText, toArray } from './bytes.js';
 
 const TOKEN = 'metastore-token';
 const BYTE_FIELDS = new Set(['key', 'value', 'end', 'range_end', 'next', 'after', 'text', 'name']);
+/** The reports that take a password in place of a token. */
+const REPORTS = /^\.\.\/(session|cluster|events)\b/;
+
+/**
+ * A login that waits for its token, which needs a quorum. It is only in memory.
+ *
+ * @type {{name: string, password: string} | undefined}
+ */
+let pending;
 
 /** Refusal by the member. The status is 0 if the member did not answer. */
 export class Refusal extends Error {
@@ -61,19 +70,27 @@ function withBytes(_, json) {
   );
 }
 
-/**
- * Sends a request, and throws a Refusal unless it succeeds.
- *
- * @param {string} url
- * @param {RequestInit & {headers?: Record<string, string>}} [options]
- */
+/** @typedef {RequestInit & {headers?: Record<string, string>}} Options */
+
+/** @param {{name: string, password: string}} login */
+const basic = ({ name, password }) => `Basic ${btoa(fromText(`${name}:${password}`))}`;
+
+/** Sends a request for the user, and throws a Refusal unless it succeeds. @param {string} url @param {Options} [options] */
 export async function send(url, options = {}) {
+  try {
+    if (pending && REPORTS.test(url)) return await request(url, options, basic(pending));
+    if (pending) await fetchToken(pending);
+  } catch (error) {
+    if (hasStatus(error, 400)) pending = undefined; // the password has changed
+    throw error;
+  }
   const token = sessionStorage.getItem(TOKEN);
-  const headers = {
-    accept: 'application/json',
-    ...(token ? { authorization: `Bearer ${token}` } : {}),
-    ...options.headers,
-  };
+  return request(url, options, token && `Bearer ${token}`);
+}
+
+/** @param {string} url @param {Options} options @param {string | null} [authorization] */
+async function request(url, options, authorization) {
+  const headers = { accept: 'application/json', ...(authorization ? { authorization } : {}), ...options.headers };
   // Without a cache, so that no value stays on the user's disk.
   const response = await fetch(url, { ...options, headers, cache: 'no-store' }).catch(() => {
     throw new Refusal(0, 'The member does not answer.');
@@ -143,12 +160,37 @@ export async function compareAndSet(key, value, expected) {
   });
 }
 
-export const hasToken = () => sessionStorage.getItem(TOKEN) !== null;
-export const dropToken = () => sessionStorage.removeItem(TOKEN);
+export const hasToken = () => pending !== undefined || sessionStorage.getItem(TOKEN) !== null;
 
-/** Keeps a token for this tab. @param {string} name @param {string} password */
-export async function logIn(name, password) {
-  const body = JSON.stringify({ name, password });
-  const { token } = await json(await send('../v3/auth/authenticate', { method: 'POST', body }));
+export function dropToken() {
+  pending = undefined;
+  sessionStorage.removeItem(TOKEN);
+}
+
+/** Keeps a token for this tab. @param {{name: string, password: string}} login @param {Record<string, string>} [headers] */
+async function fetchToken(login, headers) {
+  const before = pending;
+  const body = JSON.stringify(login);
+  const { token } = await json(await request('../v3/auth/authenticate', { method: 'POST', body, headers }));
+  if (pending !== before) return; // the user has signed out, or another request has got a token
+  pending = undefined;
   sessionStorage.setItem(TOKEN, token);
+}
+
+/**
+ * Signs in. Without a leader the user sees the reports at once, and the first other request gets the token.
+ *
+ * @param {string} name
+ * @param {string} password
+ */
+export async function logIn(name, password) {
+  const login = { name, password };
+  try {
+    await fetchToken(login, { 'grpc-metadata-hasleader': 'true' });
+  } catch (error) {
+    if (!(hasStatus(error, 503) || hasStatus(error, 504)) || name.includes(':')) throw error;
+    await request('../session', {}, basic(login));
+    dropToken();
+    pending = login;
+  }
 }

@@ -14,4 +14,4 @@ const { preact, preactHooks, htm } = /** @type {any} */ (globalThis);
 
 export const html = htm.bind(preact.h);
 export const { createContext, render } = preact;
-export const { useContext, useEffect, useId, useMemo, useRef, useState } = preactHooks;
+export const { useContext, useEffect, useId, useLayoutEffect, useMemo, useRef, useState } = preactHooks;

@@ -42,6 +42,9 @@ export function covers(intervals, key, isPrefix) {
   );
 }
 
+/** Returns true if no list hides anything from the user. @param {Session} session */
+export const readsAll = (session) => covers(session.readable, '', true);
+
 /**
  * Returns true if the user may read and write, as every change in the console does both.
  *

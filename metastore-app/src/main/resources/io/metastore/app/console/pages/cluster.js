@@ -8,6 +8,7 @@ import { Chart, POINTS } from '../parts/chart.js';
 import { Card, Facts, Table } from '../parts/layout.js';
 import { loaded, Notice } from '../parts/states.js';
 import { Name } from '../parts/text.js';
+import { Events } from './events.js';
 import { Usage } from './usage.js';
 
 /** @import {Bytes} from '../core/bytes.js' */
@@ -131,6 +132,7 @@ export function ClusterPage() {
   return html`
     <h1>Cluster</h1>
     ${loaded(useLoad(read, [], useTick(READING_MILLIS)), (state) => html`<${State} ...${state} />`)}
+    <${Events} />
     <${Usage} />
   `;
 }

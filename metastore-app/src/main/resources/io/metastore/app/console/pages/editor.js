@@ -2,9 +2,10 @@
 
 import { address, compareAndSet, hasStatus, post } from '../core/api.js';
 import { fromText, toText } from '../core/bytes.js';
+import { keepDraft } from '../core/drafts.js';
 import { fromHex, toHex } from '../core/formats.js';
 import { useAction } from '../core/load.js';
-import { html, useEffect, useMemo, useRef, useState } from '../core/preact.js';
+import { html, useLayoutEffect, useMemo, useRef, useState } from '../core/preact.js';
 import { go } from '../core/route.js';
 import { useApp } from '../core/session.js';
 import { Dialog } from '../parts/dialog.js';
@@ -15,6 +16,7 @@ import { Name } from '../parts/text.js';
 
 /** @import {Entry} from '../core/api.js' */
 /** @import {Bytes} from '../core/bytes.js' */
+/** @import {Draft} from '../core/drafts.js' */
 /** @import {Diff} from '../parts/lines.js' */
 /** @typedef {{key: Bytes, value: Bytes, diff: Diff}} Review */
 
@@ -51,8 +53,17 @@ function Conflict({ base, found }) {
   `;
 }
 
-/** @param {{entry?: Entry, folder?: Bytes, onClose: () => void}} props an entry, or the folder of a new key */
-export function Editor({ entry, folder = '', onClose }) {
+/** Begins an edit. @param {string} user @param {{entry: Entry} | {folder: Bytes}} subject @returns {Draft} */
+export const newDraft = (user, subject) => ({
+  ...subject,
+  user,
+  name: '',
+  text: 'entry' in subject ? notation(subject.entry.value).text : '',
+});
+
+/** @param {{draft: Draft, onClose: () => void}} props */
+export function Editor({ draft, onClose }) {
+  const { entry, folder = '' } = draft;
   const { changed } = useApp();
   const { title, text, parse } = useMemo(() => notation(entry?.value ?? ''), [entry]);
   const [review, setReview] = useState(/** @type {Review | null} */ (null));
@@ -60,20 +71,28 @@ export function Editor({ entry, folder = '', onClose }) {
   const form = useRef(/** @type {HTMLFormElement | null} */ (null));
   const field = useRef(/** @type {HTMLTextAreaElement | null} */ (null));
   const base = entry?.mod_revision ?? 0;
-  useEffect(() => {
-    if (field.current) field.current.value = text;
+  useLayoutEffect(() => {
+    const name = form.current?.querySelector('input');
+    if (name) name.value = draft.name;
+    if (field.current) field.current.value = draft.text;
     field.current?.setSelectionRange(0, 0);
-    (form.current?.querySelector('input') ?? field.current)?.focus();
-    const warn = (/** @type {Event} */ event) => field.current?.value === text || event.preventDefault();
-    addEventListener('beforeunload', warn);
-    return () => removeEventListener('beforeunload', warn);
+    (name ?? field.current)?.focus();
   }, []);
+  function typed() {
+    Object.assign(draft, { name: form.current?.querySelector('input')?.value ?? '', text: field.current?.value });
+    keepDraft(draft, draft.name !== '' || draft.text !== text);
+  }
+  function close() {
+    keepDraft(draft, false);
+    onClose();
+  }
 
-  const submit = submitted(({ name }) =>
+  const typedKey = () => entry?.key ?? folder + fromText(draft.name);
+  const submit = submitted(() =>
     action.run(async () => {
-      const value = parse(field.current?.value ?? '');
+      const value = parse(draft.text);
       if (value === undefined) throw new Error('The value must be pairs of hex digits, such as 0a ff.');
-      setReview(await compare(entry?.key ?? folder + fromText(name), value));
+      setReview(await compare(typedKey(), value));
     }),
   );
   async function save(/** @type {Review} */ { key, value, diff }) {
@@ -85,14 +104,16 @@ export function Editor({ entry, folder = '', onClose }) {
       return false;
     }
     changed(html`Saved <${Name} of=${key} />.`);
-    onClose();
+    // What was typed while a request was under way is not saved.
+    if (typedKey() !== key || parse(draft.text) !== value) return true;
+    close();
     if (!entry) go('keys', { key });
     return true;
   }
   const conflict = review && review.diff.mod_revision !== base;
   // A new dialog for a new conflict, so that a second click cannot confirm it unseen.
   return html`
-    <form ref=${form} class="stack padded" onSubmit=${submit}>
+    <form ref=${form} class="stack padded" onSubmit=${submit} onInput=${typed}>
       ${!entry &&
       html`<label>Key<span class="joined">${folder && html`<${Name} of=${folder} />`}
         <input name="name" required autocomplete="off" spellcheck=${false} /></span></label>`}
@@ -100,7 +121,7 @@ export function Editor({ entry, folder = '', onClose }) {
       <${Failure} error=${action.error} />
       <div class="actions">
         <button class="primary" aria-disabled=${action.busy}>Review and save…</button>
-        <button type="button" onClick=${onClose}>Discard</button>
+        <button type="button" onClick=${close}>Discard</button>
       </div>
     </form>
     ${review &&

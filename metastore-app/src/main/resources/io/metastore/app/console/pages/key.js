@@ -1,6 +1,7 @@
 // One key: its value, and the ways to its history, an edit and a delete.
 
 import { address, get, orNull, readKey } from '../core/api.js';
+import { useDrafts } from '../core/drafts.js';
 import { kubernetesKind } from '../core/formats.js';
 import { useLoad, useTick } from '../core/load.js';
 import { html, useMemo, useRef, useState } from '../core/preact.js';
@@ -11,7 +12,7 @@ import { Facts, Tabs } from '../parts/layout.js';
 import { Empty, loaded } from '../parts/states.js';
 import { Value } from '../parts/value.js';
 import { DeleteKeyDialog } from './delete.js';
-import { Editor } from './editor.js';
+import { Editor, newDraft } from './editor.js';
 import { KeyHistory } from './versions.js';
 
 /** @import {Entry} from '../core/api.js' */
@@ -58,7 +59,7 @@ function useEntry(key, at) {
 export function KeyPane({ path: key, place, at, crumbs }) {
   const { session } = useApp();
   const load = useEntry(key, at);
-  const [editing, setEditing] = useState(/** @type {Entry | null} */ (null));
+  const [editing, setEditing] = useState(useDrafts().find((draft) => draft.entry?.key === key));
   const [deleting, setDeleting] = useState(/** @type {Entry | null} */ (null));
   const isHistory = place.view === 'history';
   const { q, values } = place;
@@ -79,12 +80,12 @@ export function KeyPane({ path: key, place, at, crumbs }) {
       ${crumbs}
       ${entry && !at && !editing && mayChange(session, key) &&
       html`<div class="actions">
-        <button onClick=${() => setEditing(entry)}>Edit</button>
+        <button onClick=${() => setEditing(newDraft(session.user, { entry }))}>Edit</button>
         <button class="danger" onClick=${() => setDeleting(entry)}>Delete…</button>
       </div>`}
     </div>
-    ${editing
-      ? html`<${Editor} entry=${editing} onClose=${() => setEditing(null)} />`
+    ${editing && !at
+      ? html`<${Editor} draft=${editing} onClose=${() => setEditing(undefined)} />`
       : html`<${Tabs} tabs=${tabs} />
           ${isHistory ? html`<${KeyHistory} path=${key} place=${place} />` : loaded(load, show)}`}
     ${deleting && html`<${DeleteKeyDialog} entry=${deleting} onClose=${() => setDeleting(null)} />`}

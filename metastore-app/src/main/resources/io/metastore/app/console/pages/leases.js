@@ -4,11 +4,11 @@ import { address, get, list, orNull, remove } from '../core/api.js';
 import { useLoad, useTick } from '../core/load.js';
 import { html, useState } from '../core/preact.js';
 import { link } from '../core/route.js';
-import { covers, useApp } from '../core/session.js';
+import { covers, readsAll, useApp } from '../core/session.js';
 import { count, duration, number } from '../core/units.js';
 import { Dialog } from '../parts/dialog.js';
 import { Table } from '../parts/layout.js';
-import { Empty, loaded } from '../parts/states.js';
+import { Empty, loaded, Restricted } from '../parts/states.js';
 import { KeyLink } from '../parts/text.js';
 
 /** @import {Bytes} from '../core/bytes.js' */
@@ -53,7 +53,8 @@ function Revoke({ lease }) {
 
 /** @param {{place: Place}} props */
 export function LeasesPage({ place: { id } }) {
-  const { pulse } = useApp();
+  const { session, pulse } = useApp();
+  const none = readsAll(session) ? 'No leases' : 'No leases that you may see';
   /** @param {AbortSignal} signal @returns {Promise<{items: Lease[], complete: boolean}>} */
   const read = async (signal) =>
     id ? { items: await readOne(id, signal), complete: true } : list('../leases?details', signal);
@@ -81,11 +82,12 @@ export function LeasesPage({ place: { id } }) {
     <section class="card">
       ${loaded(load, ({ items, complete }) => html`
         ${items.length === 0
-          ? html`<${Empty} icon="clock" title=${id ? 'This lease has ended' : 'No leases'}>
+          ? html`<${Empty} icon="clock" title=${id ? 'This lease has ended' : complete ? none : 'No leases found'}>
               A lease deletes its keys when its client stops renewing it.
             <//>`
           : html`<${Table} label="Leases" columns=${['Lease', 'Time left', 'Keys', 'Actions']}>${items.map(row)}<//>`}
         ${!complete && html`<div class="card-foot muted">There may be more leases than these.</div>`}
+        ${!id && html`<${Restricted}>Other keys and their leases are not shown.<//>`}
       `)}
       ${id && html`<div class="card-foot"><a href=${link('leases')}>All leases</a></div>`}
     </section>

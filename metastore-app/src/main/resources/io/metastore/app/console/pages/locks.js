@@ -5,10 +5,10 @@ import { fromText } from '../core/bytes.js';
 import { useLoad, useTick } from '../core/load.js';
 import { html } from '../core/preact.js';
 import { link } from '../core/route.js';
-import { useApp } from '../core/session.js';
+import { readsAll, useApp } from '../core/session.js';
 import { ago, localTime } from '../core/units.js';
 import { Table } from '../parts/layout.js';
-import { Empty, loaded } from '../parts/states.js';
+import { Empty, loaded, Restricted } from '../parts/states.js';
 import { Name } from '../parts/text.js';
 
 /** @import {Bytes} from '../core/bytes.js' */
@@ -42,17 +42,22 @@ const row = ({ name, queue: [holder, ...waiters], value, held_since: since }) =>
 `;
 
 export function LocksPage() {
+  const { session, pulse } = useApp();
+  const none = readsAll(session) ? 'No locks are held' : 'No locks that you may see';
   useTick(10_000);
   /** @param {AbortSignal} signal @returns {Promise<{items: Lock[], complete: boolean}>} */
   const read = (signal) => list('../locks', signal);
   return html`
     <h1>Locks</h1>
     <section class="card">
-      ${loaded(useLoad(read, [], useApp().pulse), ({ items, complete }) => html`
+      ${loaded(useLoad(read, [], pulse), ({ items, complete }) => html`
         ${items.length === 0
-          ? html`<${Empty} icon="lock" title="No locks are held">Locks and elections show up here with their queues.<//>`
+          ? html`<${Empty} icon="lock" title=${complete ? none : 'No locks found'}>
+              Locks and elections show up here with their queues.
+            <//>`
           : html`<${Table} label="Locks" columns=${['Lock', 'Held by', 'Since', 'Waiting']}>${items.map(row)}<//>`}
         ${!complete && html`<div class="card-foot muted">There may be more locks or waiters than these.</div>`}
+        <${Restricted}>Locks on other keys are not shown.<//>
       `)}
     </section>
   `;

@@ -2,6 +2,7 @@
 
 import { address, get } from '../core/api.js';
 import { folderOf, prefixEnd } from '../core/bytes.js';
+import { useDrafts } from '../core/drafts.js';
 import { useLoad } from '../core/load.js';
 import { html, useState } from '../core/preact.js';
 import { link } from '../core/route.js';
@@ -12,7 +13,7 @@ import { Empty, loaded } from '../parts/states.js';
 import { Keys, Name } from '../parts/text.js';
 import { PrefixHistory } from './changes.js';
 import { DeletePrefixDialog } from './delete.js';
-import { Editor } from './editor.js';
+import { Editor, newDraft } from './editor.js';
 
 /** @import {Entry} from '../core/api.js' */
 /** @import {Bytes} from '../core/bytes.js' */
@@ -79,8 +80,9 @@ function Permitted({ readable, at }) {
 /** @param {{path: Bytes, place: Place, at?: number, crumbs: View}} props */
 export function PrefixPane({ path: prefix, place, at, crumbs }) {
   const { session } = useApp();
-  const [task, setTask] = useState('');
-  const close = () => setTask('');
+  const [creating, setCreating] = useState(useDrafts().find((draft) => draft.folder === prefix));
+  const [deleting, setDeleting] = useState(false);
+  const create = () => setCreating(newDraft(session.user, { folder: prefix }));
   const isHistory = place.view === 'history';
   const tabs = [
     { title: 'Keys', href: link('keys', { prefix, at }), current: !isHistory },
@@ -95,14 +97,14 @@ export function PrefixPane({ path: prefix, place, at, crumbs }) {
   return html`
     <div class="card-head">
       ${crumbs}
-      ${!at && task !== 'create' &&
+      ${!at && !creating &&
       html`<div class="actions">
-        ${mayCreateIn(session, prefix) && html`<button onClick=${() => setTask('create')}>New key</button>`}
+        ${mayCreateIn(session, prefix) && html`<button onClick=${create}>New key</button>`}
         ${prefix && mayChange(session, prefix, true) &&
-        html`<button class="danger" onClick=${() => setTask('delete')}>Delete…</button>`}
+        html`<button class="danger" onClick=${() => setDeleting(true)}>Delete…</button>`}
       </div>`}
     </div>
-    ${task === 'create' ? html`<${Editor} folder=${prefix} onClose=${close} />` : content}
-    ${task === 'delete' && html`<${DeletePrefixDialog} prefix=${prefix} onClose=${close} />`}
+    ${creating && !at ? html`<${Editor} draft=${creating} onClose=${() => setCreating(undefined)} />` : content}
+    ${deleting && html`<${DeletePrefixDialog} prefix=${prefix} onClose=${() => setDeleting(false)} />`}
   `;
 }

@@ -4,6 +4,7 @@
 import { address, get } from '../core/api.js';
 import { html, useEffect, useState } from '../core/preact.js';
 import { go, link } from '../core/route.js';
+import { readsAll, useApp } from '../core/session.js';
 import { count } from '../core/units.js';
 import { Icon } from '../parts/icon.js';
 import { Empty, Failure } from '../parts/states.js';
@@ -50,6 +51,7 @@ export function SearchResults({ place, at }) {
       </a>
     </li>
   `;
+  const none = readsAll(useApp().session) ? 'No key matches' : 'No key that you may read matches';
   const ended = state.paused && found.after === undefined && !state.error;
   return html`
     <div class="search-bar">
@@ -60,7 +62,7 @@ export function SearchResults({ place, at }) {
       <a href=${link('keys', { ...place, q: undefined, values: undefined })}>Back to the tree</a>
     </div>
     <ul class="tree" onKeyDown=${navigate}>${found.keys.map(row)}</ul>
-    ${ended && found.keys.length === 0 && html`<${Empty} icon="search" title="No key matches" />`}
+    ${ended && found.keys.length === 0 && html`<${Empty} icon="search" title=${none} />`}
     <${Failure} error=${state.error} />
     <div class="search-bar">
       <span class="muted" role="status">

@@ -5,7 +5,7 @@ import { label } from '../core/bytes.js';
 import { useLoad } from '../core/load.js';
 import { html, useEffect, useState } from '../core/preact.js';
 import { link } from '../core/route.js';
-import { useApp } from '../core/session.js';
+import { covers, useApp } from '../core/session.js';
 import { short } from '../core/units.js';
 import { Icon } from '../parts/icon.js';
 import { Name } from '../parts/text.js';
@@ -65,7 +65,7 @@ function Folder({ child, parent, alone, selection }) {
  * @returns {View}
  */
 function Children({ prefix, from, selection }) {
-  const { pulse } = useApp();
+  const { session, pulse } = useApp();
   const [more, setMore] = useState(false);
   const { at } = selection;
   const load = useLoad(
@@ -77,6 +77,7 @@ function Children({ prefix, from, selection }) {
   if (load.error) return html`<li class="loading">Cannot be read: ${load.error.message}</li>`;
   if (!load.data) return html`<li class="loading">Loading…</li>`;
   const { children, next } = load.data;
+  const none = covers(session.readable, prefix, true) ? 'No keys' : 'No keys that you may read';
   const row = (/** @type {Child} */ child) => {
     if (child.keys !== undefined) {
       return html`<${Folder} key=${`/${child.key}`} child=${child} parent=${prefix}
@@ -94,7 +95,7 @@ function Children({ prefix, from, selection }) {
   };
   return html`
     ${children.map(row)}
-    ${children.length === 0 && !from && html`<li class="loading">No keys</li>`}
+    ${children.length === 0 && !from && html`<li class="loading">${none}</li>`}
     ${next !== undefined &&
     (more
       ? html`<${Children} prefix=${prefix} from=${next} selection=${selection} />`

@@ -4,9 +4,10 @@ import { address, get } from '../core/api.js';
 import { useLoad } from '../core/load.js';
 import { html, useState } from '../core/preact.js';
 import { link } from '../core/route.js';
+import { readsAll, useApp } from '../core/session.js';
 import { number, size } from '../core/units.js';
 import { Card } from '../parts/layout.js';
-import { Empty, loaded } from '../parts/states.js';
+import { Empty, loaded, Restricted } from '../parts/states.js';
 import { Name } from '../parts/text.js';
 
 /** @import {Bytes} from '../core/bytes.js' */
@@ -46,6 +47,7 @@ export function Usage() {
   /** @param {AbortSignal} signal @returns {Promise<{complete: boolean, prefixes: Prefix[], largest?: Prefix[]}>} */
   const read = (signal) => get(address('usage/', '', { full }), signal);
   const load = useLoad(read, [full]);
+  const none = readsAll(useApp().session) ? 'No prefixes' : 'No prefixes that you may read';
   const action =
     load.data && !load.data.largest
       ? html`<button onClick=${() => setFull(true)}>Measure everything</button>`
@@ -54,7 +56,7 @@ export function Usage() {
     <${Card} title="Largest prefixes" actions=${action}>
       ${loaded(load, ({ complete, prefixes, largest }) =>
         prefixes.length === 0 && largest?.length === 0
-          ? html`<${Empty} icon="folder" title="No prefixes">Keys with a common beginning will show up here.<//>`
+          ? html`<${Empty} icon="folder" title=${none}>Keys with a common beginning will show up here.<//>`
           : html`
               <div class="columns padded">
                 <${Ranking} title="Most keys" prefixes=${prefixes} by="keys" />
@@ -68,6 +70,7 @@ export function Usage() {
               </div>
             `,
       )}
+      <${Restricted}>Other keys are not counted.<//>
     <//>
   `;
 }

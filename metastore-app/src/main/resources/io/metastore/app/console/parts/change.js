@@ -17,7 +17,7 @@ import { Dialog } from './dialog.js';
  * @param {View} props.children
  */
 export function Change({ button, title, confirm, change, danger, quiet, children }) {
-  const { changed } = useApp();
+  const { session, changed } = useApp();
   const [open, setOpen] = useState(false);
   const run = (/** @type {Record<string, string>} */ form) => change(form).then(() => changed(null));
   return html`
@@ -25,7 +25,8 @@ export function Change({ button, title, confirm, change, danger, quiet, children
       ${button}
     </button>
     ${open &&
-    html`<${Dialog} title=${title} confirm=${confirm} danger=${danger} onConfirm=${run} onClose=${() => setOpen(false)}>
+    html`<${Dialog} form=${JSON.stringify([session.user, title])} title=${title} confirm=${confirm} danger=${danger}
+      onConfirm=${run} onClose=${() => setOpen(false)}>
       ${children}
     <//>`}
   `;

@@ -1,14 +1,36 @@
 // Modal dialog with a form, for everything that changes the store.
 
 import { useAction } from '../core/load.js';
-import { html, useEffect, useId, useRef } from '../core/preact.js';
+import { html, useEffect, useId, useLayoutEffect, useRef } from '../core/preact.js';
 import { submitted } from './layout.js';
 import { Failure } from './states.js';
 
 /** @import {View} from '../core/preact.js' */
 
+/** Fields of the forms that were neither sent nor cancelled. @type {Map<string, {value: string, checked: boolean}[]>} */
+const unsent = new Map();
+
+/**
+ * Keeps what is typed into a dialog, except passwords, for the next time that the dialog opens.
+ *
+ * @param {{current: HTMLDialogElement | null}} dialog
+ * @param {string} [id] identifies the form; without it nothing is kept
+ */
+function useKeptFields(dialog, id = '') {
+  const fields = () =>
+    /** @type {HTMLInputElement[]} */ ([...(dialog.current?.querySelectorAll('input:not([type=password]), select') ?? [])]);
+  useLayoutEffect(() => {
+    fields().forEach((field, i) => Object.assign(field, unsent.get(id)?.[i]));
+    const warn = (/** @type {Event} */ event) => unsent.has(id) && event.preventDefault();
+    addEventListener('beforeunload', warn);
+    return () => removeEventListener('beforeunload', warn);
+  }, []);
+  return () => id && unsent.set(id, fields().map(({ value, checked }) => ({ value, checked })));
+}
+
 /**
  * @param {object} props
+ * @param {string} [props.form] identifies a form whose fields outlast the dialog
  * @param {View} props.title
  * @param {string} [props.confirm] text of the button; without it the dialog can only be closed
  * @param {(form: Record<string, string>) => Promise<unknown>} props.onConfirm the dialog stays if it
@@ -18,19 +40,23 @@ import { Failure } from './states.js';
  * @param {boolean} [props.wide]
  * @param {View} props.children
  */
-export function Dialog({ title, confirm, onConfirm, onClose, danger, wide, children }) {
+export function Dialog({ form: formId, title, confirm, onConfirm, onClose, danger, wide, children }) {
   const element = useRef(/** @type {HTMLDialogElement | null} */ (null));
   const id = useId();
   const { busy, error, run } = useAction();
   useEffect(() => element.current?.showModal(), []);
-  // Closed by the browser, which gives the focus back to the button that opened it.
-  const close = () => element.current?.close();
+  const keep = useKeptFields(element, formId);
+  function close() {
+    unsent.delete(formId ?? '');
+    // Closed by the browser, which gives the focus back to the button that opened it.
+    element.current?.close();
+  }
   const submit = submitted(
     (form) => confirm && run(async () => (await onConfirm(form)) === false || close()),
   );
   return html`
     <dialog ref=${element} class=${wide ? 'wide' : undefined} aria-labelledby=${id} onClose=${onClose}>
-      <form onSubmit=${submit}>
+      <form onSubmit=${submit} onInput=${keep}>
         <h2 id=${id}>${title}</h2>
         <div class="stack">${children}<${Failure} error=${error} /></div>
         <div class="actions">

@@ -2,7 +2,7 @@
 
 import { Refusal } from '../core/api.js';
 import { html } from '../core/preact.js';
-import { useApp } from '../core/session.js';
+import { readsAll, useApp } from '../core/session.js';
 import { Icon } from './icon.js';
 
 /** @import {View} from '../core/preact.js' */
@@ -27,6 +27,10 @@ export const Empty = ({ icon, title, children }) => html`
     <div>${children}</div>
   </div>
 `;
+
+/** Tells a user who may not read all keys that a list may lack something. @param {{children: View}} props */
+export const Restricted = ({ children }) =>
+  !readsAll(useApp().session) && html`<div class="card-foot muted">You may not read all keys. ${children}</div>`;
 
 /** @param {{error?: Error}} props */
 export function Failure({ error }) {

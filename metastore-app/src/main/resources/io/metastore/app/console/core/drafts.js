@@ -1,0 +1,43 @@
+// Edits that are not saved yet. They outlast their editors, so no link, no error and no login loses
+// one. They are only in memory, so that no value stays on the user's disk: the browser asks before
+// it leaves or reloads a page that has one.
+
+import { useEffect, useState } from './preact.js';
+import { useApp } from './session.js';
+
+/** @import {Entry} from './api.js' */
+/** @import {Bytes} from './bytes.js' */
+/**
+ * @typedef {object} Draft
+ * @property {string} user who has typed it; empty while authentication was off
+ * @property {Entry} [entry] the version that the edit began with
+ * @property {Bytes} [folder] the folder of a new key
+ * @property {string} name the rest of a new key
+ * @property {string} text
+ */
+
+/** @type {Set<Draft>} */
+const drafts = new Set();
+const changes = new EventTarget();
+
+addEventListener('beforeunload', (event) => drafts.size > 0 && event.preventDefault());
+
+/** Keeps a draft, or forgets it. @param {Draft} draft @param {boolean} unsaved */
+export function keepDraft(draft, unsaved) {
+  if (unsaved === drafts.has(draft)) return;
+  if (unsaved) drafts.add(draft);
+  else drafts.delete(draft);
+  changes.dispatchEvent(new Event('change'));
+}
+
+/** Returns the drafts of the user. Those of a former user of this tab wait for that user. */
+export function useDrafts() {
+  const { session } = useApp();
+  const [, setChanges] = useState(0);
+  useEffect(() => {
+    const update = () => setChanges((last) => last + 1);
+    changes.addEventListener('change', update);
+    return () => changes.removeEventListener('change', update);
+  }, []);
+  return [...drafts].filter(({ user }) => !session.authentication || user === '' || user === session.user);
+}

@@ -19,7 +19,9 @@ import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.protocol.Call;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +84,23 @@ public final class RemoteMember implements AutoCloseable {
   /** Sets the token of further calls. */
   void useToken(String token) {
     CallHeaders.putToken(login, token);
+  }
+
+  /**
+   * Makes further calls carry the user's password in place of a token, which needs no quorum. Only
+   * MetaStore's reports about the cluster take it. Logs in if the user's name has a colon, which
+   * that header cannot express.
+   *
+   * @throws StatusRuntimeException if that login fails
+   */
+  public void sendPassword() {
+    var user = options.user().orElse(null);
+    if (user == null || user.name().contains(":")) {
+      logIn();
+    } else {
+      byte[] pair = (user.name() + ":" + user.password()).getBytes(StandardCharsets.UTF_8);
+      login.put(CallHeaders.AUTHORIZATION, "Basic " + Base64.getEncoder().encodeToString(pair));
+    }
   }
 
   /**

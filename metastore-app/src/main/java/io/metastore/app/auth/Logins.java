@@ -4,6 +4,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.auth.AuthState;
 import io.metastore.core.auth.AuthStore;
+import io.metastore.core.auth.Identity;
 import io.metastore.core.auth.Tokens;
 import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.core.message.AuthenticateResponse;
@@ -37,18 +38,40 @@ public record Logins(AuthStore auth, Tokens tokens, Passwords passwords, LoginLi
    */
   public CompletableFuture<AuthenticateResponse> login(
       AuthenticateRequest request, InetAddress client, Runnable requireWanted, Duration timeout) {
-    LoginLimits.Login login = limits.begin(request.getName(), request.getPassword(), client);
     Predicate<byte[]> matches =
-        hash -> {
-          requireWanted.run();
-          return login.verify(hash, () -> passwords.matchesNow(request.getPassword(), hash));
-        };
+        begin(request.getName(), request.getPassword(), client, requireWanted);
     return login(request.getName(), matches, timeout, 1)
         .thenApply(
             response -> {
               requireWanted.run();
               return response;
             });
+  }
+
+  /**
+   * Checks a password for one call, against the users that this member knows. Needs no leader. The
+   * parameters and the limits are those of a login.
+   */
+  public CompletableFuture<Identity> verify(
+      String name, String password, InetAddress client, Runnable requireWanted) {
+    return check(begin(name, password, client, requireWanted), hashOf(auth.state(), name))
+        .thenApply(
+            right -> {
+              if (!right) {
+                throw MetastoreException.of(ErrorCode.AUTH_FAILED);
+              }
+              return Identity.of(name);
+            });
+  }
+
+  /** Admits an attempt, and returns the test of its password against a hash. */
+  private Predicate<byte[]> begin(
+      String name, String password, InetAddress client, Runnable requireWanted) {
+    LoginLimits.Login login = limits.begin(name, password, client);
+    return hash -> {
+      requireWanted.run();
+      return login.verify(hash, () -> passwords.matchesNow(password, hash));
+    };
   }
 
   /** Checks a password, again if users or roles changed before the token was issued. */

@@ -74,13 +74,15 @@ final class AuthService {
             throw MetastoreException.of(ErrorCode.CANCELED);
           }
         };
-    // A client without an address, for example on a Unix socket, is on this machine.
-    InetAddress address =
-        call.account().origin().connection() instanceof InetSocketAddress at
+    return logins.login(request, client(call), requireWanted, timeout);
+  }
+
+  /** A client without an address, for example on a Unix socket, is on this machine. */
+  static InetAddress client(CallMeter call) {
+    return call.account().origin().connection() instanceof InetSocketAddress at
                 && at.getAddress() != null
             ? at.getAddress()
             : InetAddress.getLoopbackAddress();
-    return logins.login(request, address, requireWanted, timeout);
   }
 
   /** Adds the methods of the service. */

@@ -8,6 +8,7 @@ import io.metastore.app.account.Accounts;
 import io.metastore.app.account.CallMeter;
 import io.metastore.app.audit.AuditLog;
 import io.metastore.app.auth.CertificateUser;
+import io.metastore.app.auth.Logins;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.auth.AuthStore;
 import io.metastore.core.auth.Identity;
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * current may show that authentication is disabled, or a permission that was revoked.
  *
  * <p>Thread-safe.
+ *
+ * @param passwords checks {@link BasicCredentials}; null if the methods do not take them
  */
 record Callers(
     AuthStore auth,
@@ -34,7 +37,8 @@ record Callers(
     Accounts accounts,
     Currency currency,
     boolean authenticating,
-    AuditLog audit) {
+    AuditLog audit,
+    @Nullable Logins passwords) {
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -54,18 +58,24 @@ record Callers(
         accounts,
         stores.currency(),
         true,
-        stores.audit());
+        stores.audit(),
+        null);
   }
 
   /** Returns callers that are never authenticated: expired and invalid tokens are ignored. */
   Callers unauthenticated() {
-    return new Callers(auth, tokens, store, accounts, currency, false, audit);
+    return new Callers(auth, tokens, store, accounts, currency, false, audit, passwords);
   }
 
   /** Returns callers that do not wait for a current store, for a method that reveals none of it. */
   Callers admittedAtOnce() {
     Currency brief = currency::awaitForStatus;
-    return new Callers(auth, tokens, store, accounts, brief, authenticating, audit);
+    return new Callers(auth, tokens, store, accounts, brief, authenticating, audit, passwords);
+  }
+
+  /** Returns callers that may send their password in place of a token. */
+  Callers withPasswords(Logins logins) {
+    return new Callers(auth, tokens, store, accounts, currency, authenticating, audit, logins);
   }
 
   boolean isUser(String name) {
@@ -93,7 +103,7 @@ record Callers(
       return certified(connection);
     }
     CompletableFuture<Identity> known =
-        tokens.identify(token.startsWith(BEARER) ? token.substring(BEARER.length()) : token);
+        passwords != null && BasicCredentials.areIn(token) ? BasicCredentials.identify(token, passwords, meter) : tokens.identify(token.startsWith(BEARER) ? token.substring(BEARER.length()) : token);
     return known.thenApply(
         caller -> {
           meter.identified(caller.user());

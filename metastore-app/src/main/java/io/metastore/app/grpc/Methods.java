@@ -62,26 +62,17 @@ record Methods(
 
   /** Returns this table for methods that need no authentication. */
   Methods unauthenticated() {
-    return new Methods(
-        callers.unauthenticated(),
-        learner,
-        leaderKnown,
-        resources,
-        requestTimeout,
-        metrics,
-        services);
+    return with(callers.unauthenticated());
   }
 
   /** Returns this table for methods that answer while the store is not current. */
   Methods admittedAtOnce() {
-    return new Methods(
-        callers.admittedAtOnce(),
-        learner,
-        leaderKnown,
-        resources,
-        requestTimeout,
-        metrics,
-        services);
+    return with(callers.admittedAtOnce());
+  }
+
+  /** Returns this table for methods that identify their callers in another way. */
+  Methods with(Callers others) {
+    return new Methods(others, learner, leaderKnown, resources, requestTimeout, metrics, services);
   }
 
   /** Adds a unary method that the store executes. */

@@ -28,10 +28,11 @@ final class OverviewService {
 
   /** Adds the methods of the service. */
   void addTo(Methods methods) {
-    methods.add(
+    Methods withoutQuorum = methods.with(methods.callers().withPasswords(stores.logins()));
+    withoutQuorum.add(
         OverviewGrpc.getCallerMethod(),
         (caller, request, timeout) -> CompletableFuture.completedFuture(describe(caller)));
-    methods.add(
+    withoutQuorum.add(
         OverviewGrpc.getClusterMethod(),
         methods
             .callers()

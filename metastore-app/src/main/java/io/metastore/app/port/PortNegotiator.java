@@ -180,6 +180,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
       ctx.fireUserEventTriggered(
           InternalProtocolNegotiationEvent.withAttributes(
               InternalProtocolNegotiationEvent.getDefault(), attributes.build()));
+      ResetsAfterResponse.install(grpc);
       pipeline.remove(this); // passes the bytes that were read to the next handler
     }
 

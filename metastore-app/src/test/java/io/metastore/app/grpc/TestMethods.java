@@ -30,7 +30,8 @@ final class TestMethods implements AutoCloseable {
             new Accounts(),
             Currency.ALWAYS,
             false,
-            AuditLog.OFF);
+            AuditLog.OFF,
+            null);
     var requests = new IncomingRequests(0, input, input);
     var resources =
         new CallResources(requests, output, output, new Semaphore(0), streams, transfers);

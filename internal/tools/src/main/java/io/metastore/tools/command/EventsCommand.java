@@ -49,9 +49,7 @@ final class EventsCommand extends ClientCommand {
     }
     Instant from = from();
     ConnectOptions options = access().resolve(streams()).connection(streams());
-    try (var client = new OverviewClient(options, ClusterEvents.request(limit))) {
-      print(ClusterEvents.of(client.events(), from, limit));
-    }
+    print(ClusterEvents.of(EventsClient.read(options, ClusterEvents.request(limit)), from, limit));
     return 0;
   }
 

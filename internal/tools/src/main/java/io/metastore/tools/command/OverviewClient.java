@@ -5,7 +5,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.error.ErrorCode;
-import io.metastore.api.error.MetastoreException;
 import io.metastore.client.RemoteMember;
 import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.OverviewRequest;
@@ -34,16 +33,10 @@ final class OverviewClient implements AutoCloseable {
   private static final Duration SILENCE = Duration.ofSeconds(2);
 
   private final ConnectOptions options;
-  private final OverviewRequest request;
   private @Nullable RemoteMember member;
 
   OverviewClient(ConnectOptions options) {
-    this(options, OverviewRequest.getDefaultInstance());
-  }
-
-  OverviewClient(ConnectOptions options, OverviewRequest request) {
     this.options = options;
-    this.request = request;
   }
 
   TrafficReport traffic() throws IOException {
@@ -77,7 +70,7 @@ final class OverviewClient implements AutoCloseable {
       throws IOException {
     if (member != null) {
       try {
-        return Optional.of(member.call(method, request, timeout));
+        return Optional.of(member.call(method, OverviewRequest.getDefaultInstance(), timeout));
       } catch (StatusRuntimeException e) {
         close(); // the member has stopped, or the token has expired
       }
@@ -86,7 +79,7 @@ final class OverviewClient implements AutoCloseable {
       member = RemoteMember.open(endpoint, options);
       try {
         member.logIn();
-        return Optional.of(member.call(method, request, timeout));
+        return Optional.of(member.call(method, OverviewRequest.getDefaultInstance(), timeout));
       } catch (StatusRuntimeException e) {
         close();
         failures.put(endpoint, e.getStatus());
@@ -124,34 +117,6 @@ final class OverviewClient implements AutoCloseable {
                   : ": " + RemoteMember.reason(status)));
     }
     return new CommandFailure(ExitCodes.UNAVAILABLE, String.join("; ", reasons));
-  }
-
-  /** Returns the report of the first endpoint that collects the events in the request. */
-  ClusterReport events() throws IOException {
-    Duration timeout = options.requestTimeout().plus(SILENCE);
-    List<String> reasons = new ArrayList<>();
-    for (URI endpoint : options.endpoints()) {
-      close();
-      Map<URI, Status> failures = new LinkedHashMap<>();
-      Optional<ClusterReport> report = read(ToolCalls.CLUSTER, List.of(endpoint), timeout, failures);
-      if (report.isPresent()
-          && report.get().getMembersList().stream().anyMatch(one -> one.getReport().hasEvents())) {
-        return report.get();
-      }
-      Status status = failures.getOrDefault(endpoint, Status.UNIMPLEMENTED);
-      if (isDenied(status)) {
-        throw ClusterFailures.explain(
-            MetastoreException.of(ErrorCode.ofText(String.valueOf(status.getDescription()))),
-            endpoint.toString());
-      }
-      reasons.add(
-          endpoint
-              + (isUnknownCall(status)
-                  ? " runs etcd or an earlier release, which has no events: read its log, or name an"
-                      + " upgraded member in --endpoints"
-                  : ": " + RemoteMember.reason(status)));
-    }
-    throw new CommandFailure(ExitCodes.UNAVAILABLE, String.join("; ", reasons));
   }
 
   @Override

@@ -1,0 +1,62 @@
+package io.metastore.tools.command;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.metastore.api.ConnectOptions;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.client.RemoteMember;
+import io.metastore.core.message.ClusterReport;
+import io.metastore.core.message.OverviewRequest;
+import io.metastore.protocol.ToolCalls;
+import io.metastore.tools.ExitCodes;
+import io.metastore.tools.terminal.CommandFailure;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reader of the members' events. It does not log in, because that needs a quorum. Stateless. */
+final class EventsClient {
+  /** Time for which a member waits for a silent one before it reports. */
+  private static final Duration SILENCE = Duration.ofSeconds(2);
+
+  private static final String NO_EVENTS =
+      " runs etcd or an earlier release, which has no events: read its log, or name an upgraded"
+          + " member in --endpoints";
+
+  private EventsClient() {}
+
+  /** Returns the report of the first endpoint that can collect events. */
+  static ClusterReport read(ConnectOptions options, OverviewRequest request) throws IOException {
+    List<String> reasons = new ArrayList<>();
+    for (URI endpoint : options.endpoints()) {
+      try (RemoteMember member = RemoteMember.open(endpoint, options)) {
+        member.sendPassword();
+        ClusterReport report =
+            member.call(ToolCalls.CLUSTER, request, options.requestTimeout().plus(SILENCE));
+        if (report.getMembersList().stream().anyMatch(one -> one.getReport().hasEvents())) {
+          return report;
+        }
+        reasons.add(endpoint + NO_EVENTS);
+      } catch (StatusRuntimeException e) {
+        reasons.add(endpoint + reason(endpoint, e.getStatus()));
+      }
+    }
+    throw new CommandFailure(ExitCodes.UNAVAILABLE, String.join("; ", reasons));
+  }
+
+  /** Returns why an endpoint has failed. Throws if the others would refuse the user too. */
+  private static String reason(URI endpoint, Status status) {
+    ErrorCode code = ErrorCode.ofText(String.valueOf(status.getDescription()));
+    // An earlier release takes the password for a token.
+    if (status.getCode() == Status.Code.UNIMPLEMENTED || code == ErrorCode.INVALID_AUTH_TOKEN) {
+      return NO_EVENTS;
+    }
+    if (ClusterFailures.exitCode(code) == ExitCodes.DENIED) {
+      throw ClusterFailures.explain(MetastoreException.of(code), endpoint.toString());
+    }
+    return ": " + RemoteMember.reason(status);
+  }
+}

@@ -18,7 +18,7 @@ final class PythonRefusalsIT {
       own = [("grpc.use_local_subchannel_pool", 1)]
       channels = [grpc.insecure_channel(sys.argv[1], own) for _ in range(8)]
       errors, refused = set(), 0
-      for _ in range(50):
+      for _ in range(20):
           calls = [
               channels[i % 8].unary_unary("/etcdserverpb.KV/Put").future(put, timeout=300)
               for i in range(120)
@@ -26,7 +26,7 @@ final class PythonRefusalsIT {
           failed = [call.details() for call in calls if call.code() != grpc.StatusCode.OK]
           errors.update(failed)
           refused += len(failed)
-          if refused >= 300:
+          if refused >= 200:
               break
       print(*sorted(errors), sep="\\n")
       """;

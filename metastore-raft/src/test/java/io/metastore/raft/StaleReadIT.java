@@ -166,7 +166,10 @@ class StaleReadIT {
               .forEach(
                   node ->
                       assertDoesNotThrow(
-                          () -> node.replication.membership().transferLeadership(Nodes.TIMEOUT, "a test")));
+                          () ->
+                              node.replication
+                                  .membership()
+                                  .transferLeadership(Nodes.TIMEOUT, "a test")));
           return hasWinnerAfter(nodes, term);
         });
   }

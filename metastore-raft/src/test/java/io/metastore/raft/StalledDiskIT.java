@@ -107,7 +107,10 @@ final class StalledDiskIT {
     writes.add(next.disks.log().write());
     Nodes.put(leader, "key", "held");
     long id = next.replication.log().status().memberId();
-    leader.replication.membership().transferLeadership(Nodes.TIMEOUT, voter -> voter == id, "a test");
+    leader
+        .replication
+        .membership()
+        .transferLeadership(Nodes.TIMEOUT, voter -> voter == id, "a test");
     TestCluster.until("it leads", () -> next.replication.log().status().isLeader());
     leader = next;
   }

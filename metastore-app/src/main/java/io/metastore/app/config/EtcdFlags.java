@@ -75,7 +75,9 @@ public final class EtcdFlags {
           // Features that an operator may miss, but does not depend on for safety.
           bool("there is no /debug/pprof; use jcmd or JFR", "enable-pprof"),
           bool("the process is not locked in memory", "memory-mlock"),
-          bool("it sends no traces; add OpenTelemetry's Java agent: docs/monitoring.md#traces", "enable-distributed-tracing"),
+          bool(
+              "it sends no traces; add OpenTelemetry's Java agent: docs/monitoring.md#traces",
+              "enable-distributed-tracing"),
           any("", "compact-hash-check-time"),
           bool("two servers cannot share a port", "socket-reuse-port"),
           bool("there is no v2 API, and its clients fail; use v3", "enable-v2"),

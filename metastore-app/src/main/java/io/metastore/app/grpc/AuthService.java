@@ -80,9 +80,9 @@ final class AuthService {
   /** A client without an address, for example on a Unix socket, is on this machine. */
   static InetAddress client(CallMeter call) {
     return call.account().origin().connection() instanceof InetSocketAddress at
-                && at.getAddress() != null
-            ? at.getAddress()
-            : InetAddress.getLoopbackAddress();
+            && at.getAddress() != null
+        ? at.getAddress()
+        : InetAddress.getLoopbackAddress();
   }
 
   /** Adds the methods of the service. */

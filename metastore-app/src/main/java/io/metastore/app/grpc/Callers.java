@@ -103,7 +103,9 @@ record Callers(
       return certified(connection);
     }
     CompletableFuture<Identity> known =
-        passwords != null && BasicCredentials.areIn(token) ? BasicCredentials.identify(token, passwords, meter) : tokens.identify(token.startsWith(BEARER) ? token.substring(BEARER.length()) : token);
+        passwords != null && BasicCredentials.areIn(token)
+            ? BasicCredentials.identify(token, passwords, meter)
+            : tokens.identify(token.startsWith(BEARER) ? token.substring(BEARER.length()) : token);
     return known.thenApply(
         caller -> {
           meter.identified(caller.user());

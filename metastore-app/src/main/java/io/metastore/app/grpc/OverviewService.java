@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Overview service: the caller's permissions, the state, events and traffic of all members, the sizes of
- * keys, and the origins of revisions. Thread-safe.
+ * Overview service: the caller's permissions, the state, events and traffic of all members, the
+ * sizes of keys, and the origins of revisions. Thread-safe.
  */
 final class OverviewService {
   private final EtcdServices.Stores stores;
@@ -37,8 +37,7 @@ final class OverviewService {
         methods
             .callers()
             .requiring(
-                Permissions::requireUser,
-                (caller, request, timeout) -> cluster(request, timeout)));
+                Permissions::requireUser, (caller, request, timeout) -> cluster(request, timeout)));
     methods.addForAdmins(
         OverviewGrpc.getTrafficMethod(),
         (store, request, timeout) -> stores.reports().traffic(timeout));

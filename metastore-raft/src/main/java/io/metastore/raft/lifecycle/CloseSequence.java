@@ -15,7 +15,8 @@ import org.slf4j.event.Level;
 /**
  * Steps that close a node's parts. The planned steps run first, in their order. Then the parts that
  * were added when they were opened are closed, the last one first. Each step has a deadline and a
- * line at debug level. A step that fails or hangs is a warning, and does not keep the later ones from running.
+ * line at debug level. A step that fails or hangs is a warning, and does not keep the later ones
+ * from running.
  *
  * <p>Belongs to one thread at a time.
  */
@@ -86,8 +87,8 @@ public final class CloseSequence {
   }
 
   /**
-   * Runs all steps after a failed start. Logs even their failures at debug level, so that the operator reads
-   * one line.
+   * Runs all steps after a failed start. Logs even their failures at debug level, so that the
+   * operator reads one line.
    *
    * @param cause the failure of the start; gets the failures of the steps as suppressed
    */

@@ -65,7 +65,8 @@ public record EndReason(Throwable cause, String description, Optional<Disk> disk
 
   /** Tells the operator of a member. */
   public void log(String name) {
-    LogLine line = LogLine.error(LOG).asEvent().addKeyValue("name", name).addLogOnly("because", description);
+    LogLine line =
+        LogLine.error(LOG).asEvent().addKeyValue("name", name).addLogOnly("because", description);
     disk.map(
             known ->
                 line.addKeyValue("file-system", known.name())

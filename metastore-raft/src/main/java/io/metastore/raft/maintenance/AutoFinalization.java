@@ -70,7 +70,10 @@ public final class AutoFinalization {
       if (all && seen.compareTo(wanted) >= 0) {
         int version = upgrades.finalizeUpgrade(TIMEOUT).get().getVersion();
         if (version > status.getVersion()) {
-          LogLine.info(LOG).asEvent().addKeyValue("cluster-version", version).log("upgrade finalized");
+          LogLine.info(LOG)
+              .asEvent()
+              .addKeyValue("cluster-version", version)
+              .log("upgrade finalized");
         }
       }
     } catch (ExecutionException e) {

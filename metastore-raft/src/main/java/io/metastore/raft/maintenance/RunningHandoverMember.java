@@ -142,7 +142,9 @@ public final class RunningHandoverMember implements HandoverMember {
   @Override
   public void transfer(Set<Long> successors, Duration within) throws InterruptedException {
     resignedTerm = status().term();
-    parts.membership().transferLeadership(within, successors::contains, "this member's disk is slow or stalls");
+    parts
+        .membership()
+        .transferLeadership(within, successors::contains, "this member's disk is slow or stalls");
   }
 
   /** Returns the last term in which this member has begun a handover for a disk; 0 if none. */

@@ -74,7 +74,8 @@ final class LeaderTransfers {
   }
 
   /** Does the same among some of the voters. */
-  void toAny(Deadline deadline, Predicate<Long> eligible, String because) throws InterruptedException {
+  void toAny(Deadline deadline, Predicate<Long> eligible, String because)
+      throws InterruptedException {
     for (long voter : successors().stream().filter(eligible).toList()) {
       if (deadline.left().toMillis() == 0 || to(voter, deadline, because)) {
         return;

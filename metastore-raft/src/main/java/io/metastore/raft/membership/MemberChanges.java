@@ -218,7 +218,8 @@ record MemberChanges(
     deadline.until(() -> transfers.isActiveVoter(voter) || consensus.status().leaderId() == voter);
     // In a later term, this transfer could undo a newer one.
     boolean moved =
-        reconfigurer.exclusively(deadline, end -> leads(term) && transfers.to(voter, end, "a move was requested"));
+        reconfigurer.exclusively(
+            deadline, end -> leads(term) && transfers.to(voter, end, "a move was requested"));
     // A slow voter may still win its election after the transfer was given up.
     deadline.until(() -> moved || consensus.status().leaderId() == voter);
   }

@@ -63,7 +63,10 @@ public final class PeerHealthLog {
   /** Starts the task in a scope. */
   public void start(TaskScope scope, Supplier<Observation> observer) {
     scope.forkRetrying(
-        "peer-health", Ticks.every(INTERVAL, () -> changes(observer.get()).forEach(line -> LogLine.info(LOG).asEvent().log(line))));
+        "peer-health",
+        Ticks.every(
+            INTERVAL,
+            () -> changes(observer.get()).forEach(line -> LogLine.info(LOG).asEvent().log(line))));
   }
 
   /** Returns a line for each change since the last observation. */

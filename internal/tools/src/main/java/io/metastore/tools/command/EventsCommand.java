@@ -80,7 +80,9 @@ final class EventsCommand extends ClientCommand {
     if (merged.more()) {
       out().note("There are older events; raise --limit to see them.");
     }
-    merged.missing().forEach(gap -> out().note("Member " + gap.member() + " " + gap.reason() + "."));
+    merged
+        .missing()
+        .forEach(gap -> out().note("Member " + gap.member() + " " + gap.reason() + "."));
   }
 
   /** Returns the same object as {@code GET /events} has for an event. */

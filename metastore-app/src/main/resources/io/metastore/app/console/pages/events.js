@@ -26,7 +26,7 @@ const item = ({ time, member, severity, reason, details }) => html`
     <strong>${plain(member)}</strong>
     <div>
       ${severity !== 'info' && html`<span class="badge ${severity}">${severity}</span> `}${plain(reason)}
-      ${Object.entries(details).map(([key, value]) => html`${' '}<span class="detail muted">${key}=${plain(value)}</span>`)}
+      ${Object.entries(details).map(([key, value]) => html`${' '}<span class="muted">${key}=${plain(value)}</span>`)}
     </div>
   </li>
 `;

@@ -233,6 +233,10 @@ public record MemberRestore(
     } catch (StorageException e) {
       throw engine.unusable(e);
     } catch (IOException e) {
+      // A remote target names its address in each failure, and no local path has that form.
+      if (String.valueOf(e.getMessage()).contains("://")) {
+        throw StartException.unavailable(FileErrors.describe(e));
+      }
       throw new StartException(
           FileErrors.kind(e), "data-dir", dataDirectory.toString(), FileErrors.describe(e), e);
     }

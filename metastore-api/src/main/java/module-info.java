@@ -51,7 +51,8 @@ module io.metastore.api {
       io.metastore.client.plain,
       io.metastore.embedded,
       io.metastore.raft,
-      io.metastore.spring;
+      io.metastore.spring,
+      io.metastore.tools;
   exports io.metastore.api.provider;
   exports io.metastore.api.setting to
       io.metastore.app,

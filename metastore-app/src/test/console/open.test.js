@@ -226,6 +226,7 @@ test('a stopped replica is a note below a healthy cluster', async (t) => {
   const page = await open(t, `${first}/ui/#/leases`);
   const cluster = {
     reporter: 'b',
+    health: 'healthy',
     problems: [],
     notes: [{ summary: 'Replica a does not answer', remedy: 'Start it.' }],
     alarms: [],
@@ -247,6 +248,7 @@ test('the death of a member, and of the quorum, is at the top with a remedy', as
   const pids = process.env.PIDS.split(',').map(Number);
   const page = await open(t, `${first}/ui/#/cluster`);
   await see(page, '3 of 3');
+  await see(page.locator('header .state.healthy'), 'Revision');
   await see(page.locator('.badge'), 'leader');
   await see(page.locator('.ranking'), 'jobs/');
   await page.locator('polyline').first().waitFor({ state: 'attached' });
@@ -255,12 +257,21 @@ test('the death of a member, and of the quorum, is at the top with a remedy', as
   process.kill(pids[2], 'SIGKILL');
   await see(page.getByRole('alert'), 'Member n3 does not answer');
   await see(page, 'Start it, or check the network');
+  await see(page.locator('header .state.warning'), 'Degraded');
+  await see(page.getByRole('row', { name: 'n3' }).locator('.badge'), 'voter');
   await audit(page, 'cluster-trouble');
   await visit(page, 'top');
   await see(page.locator('.notice', { hasText: 'Its clients are missing' }), 'Member n3 does not answer');
   await visit(page, 'cluster');
   process.kill(pids[1], 'SIGKILL');
   await see(page.getByRole('alert').first(), 'The cluster has no quorum');
+  await page.locator('.badge.follower').first().waitFor({ state: 'detached' });
+  await see(page.locator('header .state.critical'), 'Critical');
+  await audit(page, 'cluster-no-quorum');
+  await page.setViewportSize({ width: 380, height: 760 });
+  await visit(page, 'leases');
+  await link(page.locator('header'), 'Critical').click();
+  await see(page, '1 of 3');
   process.kill(pids[0], 'SIGKILL');
   await see(page, 'Not connected');
 });

@@ -135,4 +135,8 @@ test('a client certificate signs an administrator in, who manages users and role
   await audit(page, 'cluster-secured');
   process.kill(Number(process.env.PIDS.split(',')[2]), 'SIGKILL');
   await see(page, 'Member n3 does not answer');
+  process.kill(Number(process.env.PIDS.split(',')[0]), 'SIGKILL');
+  const stranger = await open(t, `${second}/ui/`);
+  await see(stranger.locator('form').getByRole('alert'), 'The cluster has no quorum');
+  await audit(stranger, 'login-no-quorum');
 });

@@ -3,6 +3,7 @@ package io.metastore.raft;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.protocol.Diagnosis;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.join.RunningCluster;
@@ -66,9 +67,7 @@ record IgnoredList(NodeStart start, PublishedViews views) {
     if (applies()) {
       LogLine.warn(LOG)
           .addKeyValue("name", start.options().member().name())
-          .log(
-              "this member has always been alone, and ignores the other members in its list."
-                  + " To grow its cluster, add them with empty data directories");
+          .log(Diagnosis.ignoredList(start.options().member().name()).text());
     }
   }
 }

@@ -9,6 +9,7 @@ import io.metastore.raft.apply.StoreDamage;
 import io.metastore.raft.disk.MemberDisks;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ public final class OwnReport {
   private volatile Supplier<MemberReport> details = MemberReport::getDefaultInstance;
   private volatile @Nullable Supplier<TrafficReport> traffic; // set like details
   private volatile IntSupplier votersMissing = () -> 0; // set before the node starts
+  private volatile BooleanSupplier ignoresList = () -> false; // set while the node starts
 
   OwnReport(Supplier<MemberReport> node, Executor reading) {
     this.node = node;
@@ -69,6 +71,10 @@ public final class OwnReport {
     votersMissing = source;
   }
 
+  void addIgnoresList(BooleanSupplier source) {
+    ignoresList = source;
+  }
+
   /** Returns the number of voters that a cluster with automatic membership lacks. */
   public int votersMissing() {
     return votersMissing.getAsInt();
@@ -90,6 +96,7 @@ public final class OwnReport {
             details.get().toBuilder()
                 .mergeFrom(node.get())
                 .setVotersMissing(votersMissing())
+                .setIgnoresList(ignoresList.getAsBoolean())
                 .build(),
         reading);
   }

@@ -176,7 +176,9 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
         };
     lifecycle.start(listener, autopilot, forkTasks, () -> logStart(storedRevision));
     if (!isInstance()) {
-      var unused = replication.ready().thenRun(ignoredList::warn);
+      CompletableFuture<Void> ready = replication.ready();
+      report.addIgnoresList(() -> ready.isDone() && programGate.ignoresItsList());
+      var unused = ready.thenRun(ignoredList::warn);
     }
   }
 

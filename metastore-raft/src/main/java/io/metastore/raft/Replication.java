@@ -42,6 +42,7 @@ import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.options.TuningOptions;
 import io.metastore.raft.peer.ClusterClock;
+import io.metastore.raft.peer.OutageLog;
 import io.metastore.raft.peer.PeerClient;
 import io.metastore.raft.peer.PeerHealthLog;
 import io.metastore.raft.ratis.RatisLogReader;
@@ -64,6 +65,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -224,11 +226,26 @@ final class Replication {
     var urls =
         new PeerUrlUpdate(self, options.member(), membership.facade(), ratis.peers().locator());
     scope.forkRetrying("peer-urls", () -> urls.run(ready()));
+    String name = options.member().name();
+    var known =
+        new OutageLog.Cluster(
+            self, () -> log.status().leaderId(), new RatisMembership(ratis)::voters, this::listed);
+    var outages = new OutageLog(name, known, peers, timer);
+    LongConsumer lost = member -> options.metrics().peerLost(self, member);
     new PeerHealthLog(
-            options.member().name(),
+            name,
             options.tuning().leaderMissedWithin(),
-            member -> options.metrics().peerLost(self, member))
+            lost.andThen(outages::memberLost),
+            outages::leaderMissing)
         .start(scope, this::observePeers);
+  }
+
+  private Optional<Member> listed(long member) {
+    try (PublishedView view = views.acquire()) {
+      return MemberTable.find(view.view(), member);
+    } catch (MetastoreException closed) {
+      return Optional.empty(); // the store is closed, or is being replaced
+    }
   }
 
   /** Leaves out replicas. The cluster does not need a stopped one, yet each leader would log it. */

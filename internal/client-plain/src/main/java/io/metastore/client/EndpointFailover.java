@@ -1,11 +1,16 @@
 package io.metastore.client;
 
 import io.grpc.Status;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberListResponse;
+import io.metastore.protocol.Obstacle;
+import java.net.URI;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +50,9 @@ final class EndpointFailover {
 
     /** Called when the connection has closed. */
     void abort();
+
+    /** Called when a command has no endpoint left to try. A watch goes on waiting. */
+    default void giveUp(MetastoreException failure) {}
   }
 
   private final ClusterConnection connection;
@@ -57,6 +65,8 @@ final class EndpointFailover {
   private boolean searching;
   // Index of the endpoint that the search probes next.
   private int next;
+  // For a command that no server has answered yet: the endpoints that waiting would not mend.
+  private @Nullable Map<URI, Throwable> hopeless;
 
   EndpointFailover(ClusterConnection connection, EndpointList endpoints, Duration requestTimeout) {
     this.connection = connection;
@@ -82,6 +92,28 @@ final class EndpointFailover {
   /** Returns the exception behind the {@link #obstacle()}, if there is one. For any thread. */
   Optional<Throwable> obstacleCause() {
     return outage.cause();
+  }
+
+  /** Makes calls fail as soon as each endpoint has a definite obstacle, until a server answers. */
+  void failFast() {
+    hopeless = new HashMap<>();
+  }
+
+  /** Records that a server has answered. From then on, calls wait for a server that restarts. */
+  void answered() {
+    hopeless = null;
+  }
+
+  private void giveUpIfHopeless(EndpointChannel endpoint, @Nullable Throwable cause) {
+    Map<URI, Throwable> failures = hopeless;
+    if (failures == null) {
+      return;
+    }
+    failures.compute(endpoint.url(), (url, old) -> Obstacle.of(cause).isDefinite() ? cause : null);
+    if (failures.keySet().containsAll(endpoints.urls())) {
+      var failure = CommandClient.unreachable(endpoints.urls(), failures);
+      List.copyOf(traffic).forEach(each -> each.giveUp(failure));
+    }
   }
 
   void add(Traffic begun) {
@@ -182,6 +214,7 @@ final class EndpointFailover {
 
   private void failed(EndpointChannel endpoint, Status status) {
     outage.failed(endpoint.describe(status), status.getCause());
+    giveUpIfHopeless(endpoint, status.getCause());
     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED
         && endpoint.isTrusted()
         && endpoint.isConnected()
@@ -205,8 +238,8 @@ final class EndpointFailover {
       connection.session().ifPresent(session -> session.renew(token));
     }
     if (searching && endpoints.inOrder().contains(endpoint)) {
-      boolean hopeless = connection.session().map(Session::isPasswordRefused).orElse(refused);
-      endSearch(hopeless ? INTERVAL_REFUSED : INTERVAL);
+      boolean unwelcome = connection.session().map(Session::isPasswordRefused).orElse(refused);
+      endSearch(unwelcome ? INTERVAL_REFUSED : INTERVAL);
       outage.end(endpoint);
       choose(endpoint);
       endpoints.follow(members, current);

@@ -29,6 +29,12 @@ final class GrpcPort implements StorePort, AutoCloseable {
     return guard.failure();
   }
 
+  /** See {@link EndpointFailover#failFast}. To be called before the first call. */
+  void failFast() {
+    ClusterConnection connection = guard.connection();
+    connection.execute(connection.failover()::failFast);
+  }
+
   /** Returns the URLs of the present endpoints. */
   List<URI> endpoints() {
     return guard.connection().urls();

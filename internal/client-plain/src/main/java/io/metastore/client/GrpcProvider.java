@@ -18,7 +18,10 @@ public final class GrpcProvider implements RemoteProvider {
 
   @Override
   public Metastore connectWith(RemoteSetup setup) {
-    GrpcPort port = new GrpcPort(setup);
+    return over(new GrpcPort(setup), setup);
+  }
+
+  static Metastore over(GrpcPort port, RemoteSetup setup) {
     return new TypedMetastore(
         port, setup.options().requestTimeout(), port::endpoints, port.failure(), port::close);
   }

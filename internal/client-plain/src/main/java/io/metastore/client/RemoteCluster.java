@@ -16,6 +16,7 @@ import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.Call;
+import io.metastore.protocol.Obstacle;
 import io.metastore.protocol.ToolCalls;
 import java.io.IOException;
 import java.net.URI;
@@ -180,6 +181,8 @@ public final class RemoteCluster implements AutoCloseable {
     private final long started = System.nanoTime();
     private long reported = started;
     private int logins;
+    // Failures in a row that waiting does not mend, such as a closed port.
+    private int definite;
 
     /** Prepares the next attempt. Throws if there is no point in one. */
     void failed(Status status) throws IOException, InterruptedException {
@@ -188,7 +191,10 @@ public final class RemoteCluster implements AutoCloseable {
         return;
       }
       long now = System.nanoTime();
-      if (!isTransient(status) || (!answered && now - started > FIRST_ANSWER.toNanos())) {
+      definite = Obstacle.of(status.getCause()).isDefinite() ? definite + 1 : 0;
+      boolean hopeless =
+          definite >= options.endpoints().size() || now - started > FIRST_ANSWER.toNanos();
+      if (!isTransient(status) || (!answered && hopeless)) {
         throw new ClusterException(
             "the "
                 + name

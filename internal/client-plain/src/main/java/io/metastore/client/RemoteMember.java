@@ -17,6 +17,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.protocol.Call;
+import io.metastore.protocol.Obstacle;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -79,6 +80,11 @@ public final class RemoteMember implements AutoCloseable {
     }
   }
 
+  /** Makes a member without a leader refuse all further calls at once, before it checks a token. */
+  public void requireLeader() {
+    login.put(CallHeaders.HAS_LEADER, "true");
+  }
+
   /** Sets the token of further calls. */
   void useToken(String token) {
     CallHeaders.putToken(login, token);
@@ -137,11 +143,14 @@ public final class RemoteMember implements AutoCloseable {
   /** Returns the reason of a failure in one line, that of the connection if there was none. */
   public static String reason(Status status) {
     Throwable cause = status.getCause();
+    if (cause != null && Obstacle.of(cause).isDefinite()) {
+      return Obstacle.describe(cause);
+    }
     while (cause != null && cause.getCause() != null) {
       cause = cause.getCause();
     }
     return cause == null || cause.getMessage() == null
-        ? status.getCode() + " " + status.getDescription()
+        ? StatusErrors.message(status)
         : cause.getMessage();
   }
 

@@ -157,6 +157,13 @@ final class RetryingCall<Q extends Message, R extends Message> implements Endpoi
             isSent() ? ErrorCode.TIMEOUT_DUE_TO_CONNECTION_LOST : ErrorCode.STOPPED));
   }
 
+  @Override
+  public void giveUp(MetastoreException failure) {
+    if (!isSent()) {
+      answer.completeExceptionally(failure);
+    }
+  }
+
   private boolean isSent() {
     return attempts.values().stream().anyMatch(attempt -> attempt.sent);
   }
@@ -252,6 +259,9 @@ final class RetryingCall<Q extends Message, R extends Message> implements Endpoi
       attempts.remove(endpoint);
       if (MissingTls.REFUSAL.equals(status.getDescription())) {
         sent = false;
+      }
+      if (sent) {
+        failover.answered();
       }
       if (response != null && (status.isOk() || descriptor.getType() != MethodType.UNARY)) {
         answer.complete(response);

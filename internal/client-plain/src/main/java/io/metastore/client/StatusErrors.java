@@ -25,6 +25,13 @@ final class StatusErrors {
   private static final Pattern NO_CAUSE =
       Pattern.compile("Last Pick Failure=Status\\{code=\\w+, description=(.*?), cause=null");
 
+  /** Beginning of gRPC's texts for a deadline, which go on with the state of its channel. */
+  private static final Pattern NO_ANSWER =
+      Pattern.compile(
+          "^(CallOptions|Context) deadline|^ClientCall (was cancelled|started) .*deadline");
+
+  private static final String CLASS_NAME = "[\\w.$]+(?:Exception|Error): ";
+
   private StatusErrors() {}
 
   /**
@@ -55,7 +62,7 @@ final class StatusErrors {
   /** Returns the reason of a failure in one line. */
   static String message(Status status) {
     if (isConnectionLost(status) && status.getCause() != null) {
-      return "connection lost: " + status.getCause();
+      return "connection lost: " + plain(status.getCause());
     }
     String description = status.getDescription();
     if (description == null) {
@@ -65,7 +72,13 @@ final class StatusErrors {
         .flatMap(pattern -> pattern.matcher(description).results())
         .findFirst()
         .map(reason -> "no connection to a server in time: " + reason.group(1))
-        .orElse(description);
+        .orElse(NO_ANSWER.matcher(description).find() ? "no answer in time" : description);
+  }
+
+  /** Returns what an exception says, without the names of classes. */
+  private static String plain(Throwable cause) {
+    String message = cause.getMessage();
+    return message == null ? "closed by the other side" : message.replaceAll(CLASS_NAME, "");
   }
 
   /**

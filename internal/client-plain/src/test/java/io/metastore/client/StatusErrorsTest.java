@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
@@ -52,6 +53,17 @@ final class StatusErrorsTest {
     assertEquals(
         "no connection to a server in time: no address for db:1",
         StatusErrors.of(Status.DEADLINE_EXCEEDED.withDescription(grpc), false).getMessage());
+  }
+
+  @Test
+  void messagesHaveNoInternalsOfGrpc() {
+    String grpc = "CallOptions deadline exceeded after 6.9s. Name resolution delay 0.0 seconds.";
+    assertEquals(
+        "no answer in time", StatusErrors.message(Status.DEADLINE_EXCEEDED.withDescription(grpc)));
+    assertEquals(
+        "connection lost: Connection reset",
+        StatusErrors.message(
+            Status.UNAVAILABLE.withCause(new IOException(new IOException("Connection reset")))));
   }
 
   @Test

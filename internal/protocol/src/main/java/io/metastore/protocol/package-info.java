@@ -1,7 +1,7 @@
 /**
  * Rules of etcd's protocol that servers and tools both follow, and that the messages do not state.
  *
- * <p>Stateless; uses only the messages.
+ * <p>It also has the causes and remedies of outages, which the tools and the log share. Stateless.
  */
 @NullMarked
 package io.metastore.protocol;

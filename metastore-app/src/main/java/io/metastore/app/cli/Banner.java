@@ -1,5 +1,9 @@
 package io.metastore.app.cli;
 
+import java.time.Duration;
+import io.metastore.raft.ProgramGate;
+import io.metastore.raft.Node;
+import io.metastore.protocol.Diagnosis;
 import io.metastore.api.AutoCluster;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.config.value.LogFormat;
@@ -13,10 +17,25 @@ import java.util.Optional;
  * Text that a server prints to standard output when it listens: its addresses and a first command.
  */
 final class Banner {
+  private static final Duration REPLAY_MAX = Duration.ofMinutes(1);
+
   private Banner() {}
 
-  /** Prints the text, unless the log format is JSON, because a program then reads the output. */
-  static void print(ServerConfig config, PrintStream out) {
+  /** Returns true if a member is a cluster of one, although its settings list other members. */
+  static boolean isAlone(ServerConfig config, Node node) throws InterruptedException {
+    // That is certain only when the member is ready. One that is alone waits for nobody.
+    return config.membership().automatic().isEmpty()
+        && ProgramGate.of(node).ignoresItsList()
+        && node.awaitReady(REPLAY_MAX)
+        && ProgramGate.of(node).ignoresItsList();
+  }
+
+  /**
+   * Prints the text, unless the log format is JSON, because a program then reads the output.
+   *
+   * @param alone see {@link #isAlone}
+   */
+  static void print(ServerConfig config, boolean alone, PrintStream out) {
     if (config.service().log().format() == LogFormat.JSON) {
       return;
     }
@@ -44,7 +63,7 @@ final class Banner {
                     ? "an instance of an automatic cluster"
                     : config.member().name()
                         + ", in a cluster of "
-                        + config.cluster().initialCluster().size(),
+                        + (alone ? 1 : config.cluster().initialCluster().size()),
                 clients + separate,
                 automatic
                     .map(cluster -> String.join(", ", cluster.addresses()))
@@ -53,6 +72,9 @@ final class Banner {
                 config.engine().name(),
                 endpoint,
                 config.service().auth().rootPasswordFile().isPresent() ? " --user=root" : ""));
+    if (alone) {
+      out.println("  Warning  " + Diagnosis.ignoredList(config.member().name()).text() + "\n");
+    }
     out.flush();
   }
 

@@ -225,7 +225,7 @@ final class ServeCommand implements Callable<Integer> {
           };
       Server server = end.start(start);
       notifier.listening(server.node());
-      Banner.print(config, out);
+      Banner.print(config, Banner.isAlone(config, server.node()), out);
       if (dialect == Dialect.ETCD) {
         EtcdLogLines.whenReady(server.node());
       }

@@ -1,5 +1,6 @@
 package io.metastore.app.http;
 
+import io.metastore.protocol.Diagnosis;
 import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
@@ -47,6 +48,7 @@ public final class HealthEndpoints {
   private static final String LINEARIZABLE_READ = "linearizable_read";
   private static final String DATA_CORRUPTION = "data_corruption";
   private static final String NON_LEARNER = "non_learner";
+  private static final String NO_LEADER = "RAFT NO LEADER";
   private static final String DISK = "disk";
 
   private static final Duration PROMPT_READ_MAX = Duration.ofSeconds(1);
@@ -174,6 +176,9 @@ public final class HealthEndpoints {
     if (!serving.getAsBoolean()) {
       return CompletableFuture.completedFuture(health("SERVER STOPPING"));
     }
+    if (call.all("explain").contains("true") && !leaderKnown.getAsBoolean()) {
+      return CompletableFuture.completedFuture(explainedLackOfLeader());
+    }
     List<String> excluded = call.all("exclude");
     for (AlarmMember alarm : store.alarms()) {
       String type = alarm.getAlarm().toString();
@@ -183,7 +188,7 @@ public final class HealthEndpoints {
       }
     }
     if (!serializable && !leaderKnown.getAsBoolean()) {
-      return CompletableFuture.completedFuture(health("RAFT NO LEADER"));
+      return CompletableFuture.completedFuture(health(NO_LEADER));
     }
     return (serializable
             ? read("", SERIALIZABLE)
@@ -260,6 +265,20 @@ public final class HealthEndpoints {
               json.writeStringField("reason", reason);
             });
     return HttpReply.json(reason.isEmpty() ? 200 : 503, body);
+  }
+
+  /** Returns the answer for the console's login, which cannot ask for more without a quorum. */
+  private static HttpReply explainedLackOfLeader() {
+    Diagnosis diagnosis = Diagnosis.noQuorumOrElection("this member");
+    String body =
+        JsonText.object(
+            json -> {
+              json.writeStringField("health", "false");
+              json.writeStringField("reason", NO_LEADER);
+              json.writeStringField("summary", diagnosis.cause());
+              json.writeStringField("remedy", diagnosis.remedy());
+            });
+    return HttpReply.json(503, body);
   }
 
   /**

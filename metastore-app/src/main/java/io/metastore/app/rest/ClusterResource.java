@@ -26,6 +26,7 @@ final class ClusterResource {
   private static void write(JsonGenerator json, ClusterReport cluster) throws IOException {
     ClusterFindings findings = new ClusterFindings(cluster);
     json.writeStringField("reporter", ResponseJson.id(cluster.getReporter()));
+    json.writeStringField("health", health(cluster, findings));
     ResponseJson.objects(
         json,
         "problems",
@@ -45,6 +46,16 @@ final class ClusterResource {
         });
     ResponseJson.objects(
         json, "members", cluster.getMembersList(), (out, entry) -> member(out, entry, findings));
+  }
+
+  /** Returns the level that {@code metastore status} shows for the same findings. */
+  private static String health(ClusterReport cluster, ClusterFindings findings) {
+    if (!findings.hasLeader() || cluster.getAlarmsCount() > 0) {
+      return "critical";
+    }
+    return findings.all().stream().allMatch(ClusterFindings.Finding::precaution)
+        ? "healthy"
+        : "degraded";
   }
 
   private static void texts(JsonGenerator json, ClusterFindings.Finding finding)

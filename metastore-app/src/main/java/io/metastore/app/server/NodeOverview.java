@@ -1,5 +1,10 @@
 package io.metastore.app.server;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import io.metastore.tools.health.ClusterFindings;
+import io.metastore.protocol.logging.LogLine;
+import io.metastore.protocol.Obstacle;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.account.TrafficReports;
@@ -27,6 +32,8 @@ import java.util.function.Predicate;
  * @param node the member that asks the others
  */
 record NodeOverview(Node node) implements OverviewSource {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeOverview.class);
+
   /** Time after which a member counts as silent. */
   private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
 
@@ -94,7 +101,7 @@ record NodeOverview(Node node) implements OverviewSource {
             (report, failure) ->
                 failure == null
                     ? entry.setAnswers(true).setReport(report).build()
-                    : entry.setAnswers(isOfEarlierRelease(failure)).build());
+                    : entry.setAnswers(isOfEarlierRelease(failure)).setObstacle(Obstacle.of(failure).name()).build());
   }
 
   private CompletableFuture<MemberReport> report(long member, PeerRequest question) {
@@ -102,6 +109,26 @@ record NodeOverview(Node node) implements OverviewSource {
         ? node.report().answer(question)
         : node.ask(member, question.toBuilder(), Duration.ofMillis(question.getTimeoutMillis()))
             .thenApply(PeerResponse::getReport);
+  }
+
+  /** Logs the members' releases if they differ. An upgrade restarts each member, so each logs. */
+  void logMixedReleases(String name) {
+    var unused =
+        node.cluster()
+            .memberList(MemberListRequest.getDefaultInstance(), ANSWER_MAX)
+            .thenApply(list -> list.getMembersList().stream().filter(each -> !each.getMetastoreReplica()).toList())
+            .thenCompose(members -> ask(members.size() > 1 ? members : List.of(), STATUS))
+            .whenComplete(
+                (report, failure) -> {
+                  if (failure != null) {
+                    LOG.debug("the releases of the members are unknown", failure);
+                    return;
+                  }
+                  new ClusterFindings(report)
+                      .mixedVersions()
+                      .ifPresent(
+                          mixed -> LogLine.info(LOG).addKeyValue("name", name).log(mixed.text()));
+                });
   }
 
   private static boolean isOfEarlierRelease(Throwable failure) {

@@ -200,6 +200,7 @@ public final class Server implements AutoCloseable {
                 () -> {
                   if (!closing.get()) {
                     log(config, "ready to serve client requests");
+                    new NodeOverview(node).logMixedReleases(name);
                   }
                 });
   }

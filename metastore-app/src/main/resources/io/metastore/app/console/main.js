@@ -16,6 +16,7 @@ import { TopPage } from './pages/top.js';
 import { Icon } from './parts/icon.js';
 import { Empty, Failure } from './parts/states.js';
 import { Name } from './parts/text.js';
+import { Verdict } from './parts/verdict.js';
 
 /** @import {View} from './core/preact.js' */
 /** @import {Session} from './core/session.js' */
@@ -59,9 +60,7 @@ function Header({ session, page, live }) {
       <a class="brand" href=${link('keys')}><img src="logo.svg" alt="" />MetaStore</a>
       <nav aria-label="Pages">${PAGES.map(item)}</nav>
       <div class="account">
-        <span class="state ${live ? 'healthy' : 'critical'}">
-          ${live ? `Revision ${session.revision}` : 'Not connected'}
-        </span>
+        <${Verdict} revision=${session.revision} live=${live} />
         ${session.user && html`<span class="badge"><${Name} of=${fromText(session.user)} /></span>`}
         ${hasToken()
           ? html`<button class="quiet" onClick=${signOut}>Sign out</button>`

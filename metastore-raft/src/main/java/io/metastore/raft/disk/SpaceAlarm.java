@@ -5,6 +5,7 @@ import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AlarmRequest.AlarmAction;
 import io.metastore.core.quota.DiskAlarm;
+import io.metastore.protocol.Diagnosis;
 import io.metastore.protocol.logging.LogLine;
 import java.time.Duration;
 import java.util.List;
@@ -131,9 +132,7 @@ public final class SpaceAlarm {
         () ->
             SpaceWarning.describe(line(LogLine.error(LOG), alarm), disk)
                 .addKeyValue("resume-mb", disk.resumeBytes() >> 20)
-                .log(
-                    "the disk is nearly full, NOSPACE refuses puts until it has space again: "
-                        + SpaceWarning.REMEDY));
+                .log(Diagnosis.fullDisk().text()));
   }
 
   private void disarm(AlarmMember alarm, String message) {

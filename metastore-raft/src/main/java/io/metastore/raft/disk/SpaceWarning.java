@@ -1,5 +1,6 @@
 package io.metastore.raft.disk;
 
+import io.metastore.protocol.Diagnosis;
 import io.metastore.protocol.logging.LogLine;
 import java.time.Duration;
 import java.util.List;
@@ -12,10 +13,6 @@ public final class SpaceWarning {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceWarning.class);
 
   static final Duration INTERVAL = Duration.ofMinutes(10);
-
-  static final String REMEDY =
-      "free or add space, or delete keys and compact the history (metastore compact,"
-          + " --auto-compaction-retention)";
 
   private final String name;
   private long dueNanos;
@@ -35,7 +32,9 @@ public final class SpaceWarning {
     }
     dueNanos = nowNanos + INTERVAL.toNanos();
     describe(LogLine.warn(LOG).addKeyValue("name", name), low.get())
-        .log("the disk is running out of space, puts are refused below the reserve: " + REMEDY);
+        .log(
+            "the disk is running out of space, puts are refused below the reserve. "
+                + Diagnosis.MAKE_ROOM);
     return true;
   }
 

@@ -7,6 +7,7 @@ import io.metastore.core.lease.LeasePeers;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
+import io.metastore.core.task.Failures;
 import io.metastore.raft.transport.PeerAddress;
 import io.metastore.raft.transport.PeerLink;
 import io.metastore.raft.transport.RequestKind;
@@ -68,10 +69,12 @@ public final class PeerClient implements LeasePeers {
         .handle(
             (answer, failure) -> {
               if (failure != null) {
-                throw MetastoreException.of(
-                    failure instanceof TimeoutException
-                        ? ErrorCode.TIMEOUT
-                        : ErrorCode.LEADER_CHANGED);
+                throw Failures.withCause(
+                    MetastoreException.of(
+                        failure instanceof TimeoutException
+                            ? ErrorCode.TIMEOUT
+                            : ErrorCode.LEADER_CHANGED),
+                    failure);
               }
               return decode(answer);
             });

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Log lines about the health of the other members, one for each change: a lost leader, and on the
- * leader, members that stop answering and members that answer again. They replace Ratis' own lines,
- * which are many and repeated.
+ * leader, members that answer again. They replace Ratis' own lines, which are many and repeated.
+ * Silent members and a lasting lack of a leader are passed on, for the {@link OutageLog}.
  *
  * <p>Belongs to one task.
  */
@@ -26,8 +26,11 @@ public final class PeerHealthLog {
 
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
-  /** Observations without a leader after which a starting member logs that it waits: 5 s. */
+  /** Observations without a leader after which a starting member reports that: 5 s. */
   private static final int LEADERLESS_MAX = 10;
+
+  /** The same for a member that has had a leader: 2 s. */
+  private static final int LEADERLESS_AGAIN_MAX = 4;
 
   /**
    * State of the other members, as this member observes it.
@@ -41,6 +44,7 @@ public final class PeerHealthLog {
   private final String name;
   private final long silenceMaxMillis;
   private final LongConsumer lost;
+  private final Runnable leaderMissing;
   private long leader;
   private int leaderless;
   private final Set<Long> answered = new HashSet<>();
@@ -52,11 +56,14 @@ public final class PeerHealthLog {
    * @param name name of this member
    * @param silenceMax longest time between two answers of a healthy member
    * @param lost gets each member that stops answering
+   * @param leaderMissing runs once whenever this member has been without a leader for a while
    */
-  public PeerHealthLog(String name, Duration silenceMax, LongConsumer lost) {
+  public PeerHealthLog(
+      String name, Duration silenceMax, LongConsumer lost, Runnable leaderMissing) {
     this.name = name;
     this.silenceMaxMillis = silenceMax.toMillis();
     this.lost = lost;
+    this.leaderMissing = leaderMissing;
   }
 
   /** Starts the task in a scope. */
@@ -73,9 +80,9 @@ public final class PeerHealthLog {
     }
     leader = now.leader();
     if (leader != 0) {
-      leaderless = LEADERLESS_MAX;
+      leaderless = LEADERLESS_MAX - LEADERLESS_AGAIN_MAX;
     } else if (leaderless < LEADERLESS_MAX && ++leaderless == LEADERLESS_MAX) {
-      lines.add("waiting for a leader, which needs a majority of the members name=" + name);
+      leaderMissing.run();
     }
     answered.retainAll(now.silentMillis().keySet());
     silent.retainAll(now.silentMillis().keySet());
@@ -91,7 +98,6 @@ public final class PeerHealthLog {
               String keys = " name=" + name + " member=" + MemberIds.hex(member);
               if (!answers && silent.add(member)) {
                 lost.accept(member);
-                lines.add("member does not answer" + keys + " for-ms=" + silence);
               } else if (answers && silent.remove(member)) {
                 lines.add("member answers again" + keys);
               }

@@ -120,7 +120,8 @@ public final class PeerLink implements AutoCloseable {
     }
     boolean failed = last == null || !last.isClosedHere();
     if (failed && isFailedSince(address, lane, System.nanoTime() - PAUSE.toNanos())) {
-      throw new IOException(address + " did not answer a moment ago");
+      throw new IOException(
+          address + " did not answer a moment ago", last == null ? null : last.failure());
     }
     try {
       return connections.compute(

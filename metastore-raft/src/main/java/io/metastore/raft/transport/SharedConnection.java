@@ -254,6 +254,11 @@ public final class SharedConnection implements AutoCloseable {
     return ended.get() != null;
   }
 
+  /** Returns the reason why the connection has ended; null if it has not. */
+  @Nullable IOException failure() {
+    return ended.get();
+  }
+
   /** Returns true if this member has ended the connection, and not a failure. */
   boolean isClosedHere() {
     return closedHere;

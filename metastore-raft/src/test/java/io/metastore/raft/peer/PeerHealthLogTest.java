@@ -2,6 +2,7 @@ package io.metastore.raft.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.peer.PeerHealthLog.Observation;
 import java.time.Duration;
@@ -13,7 +14,8 @@ import org.junit.jupiter.api.Test;
 /** Log lines about the health of the other members, one for each change. */
 class PeerHealthLogTest {
   private final List<Long> lost = new ArrayList<>();
-  private final PeerHealthLog log = new PeerHealthLog("n1", Duration.ofSeconds(2), lost::add);
+  private final AtomicInteger missed = new AtomicInteger();
+  private final PeerHealthLog log = new PeerHealthLog("n1", Duration.ofSeconds(2), lost::add, missed::incrementAndGet);
 
   @Test
   void aLostLeaderIsLoggedOnce() {
@@ -26,21 +28,30 @@ class PeerHealthLogTest {
   }
 
   @Test
-  void aMemberWithoutALeaderSinceItsStartLogsOnceThatItWaits() {
-    List<String> lines = new ArrayList<>();
-    for (int i = 0; i < 30; i++) {
-      lines.addAll(log.changes(new Observation(0, Map.of())));
+  void eachLastingLackOfALeaderIsReportedOnce() {
+    observe(9, 0);
+    assertEquals(0, missed.get());
+    observe(30, 0);
+    assertEquals(1, missed.get());
+    observe(1, 7);
+    observe(3, 0);
+    assertEquals(1, missed.get());
+    observe(30, 0);
+    assertEquals(2, missed.get());
+  }
+
+  private void observe(int times, long leader) {
+    for (int i = 0; i < times; i++) {
+      log.changes(new Observation(leader, Map.of()));
     }
-    assertEquals(
-        List.of("waiting for a leader, which needs a majority of the members name=n1"), lines);
   }
 
   @Test
-  void theBeginningAndTheEndOfAMembersSilenceAreLogged() {
+  void theBeginningAndTheEndOfAMembersSilenceAreReported() {
     String keys = " name=n1 member=" + MemberIds.hex(8);
     assertEquals(List.of(), log.changes(new Observation(7, Map.of(8L, 2000L, 9L, 10L))));
     assertEquals(
-        List.of("member does not answer" + keys + " for-ms=2100"),
+        List.of(),
         log.changes(new Observation(7, Map.of(8L, 2100L, 9L, 20L))));
     assertEquals(List.of(), log.changes(new Observation(7, Map.of(8L, 2600L))));
     assertEquals(
@@ -54,7 +65,7 @@ class PeerHealthLogTest {
     assertEquals(List.of(), log.changes(new Observation(7, Map.of(8L, 10L, 9L, 4000L))));
     assertEquals(List.of(), lost);
     assertEquals(
-        List.of("member does not answer name=n1 member=" + MemberIds.hex(9) + " for-ms=2001"),
+        List.of(),
         log.changes(new Observation(7, Map.of(8L, 510L, 9L, 4001L))));
     assertEquals(List.of(9L), lost);
   }

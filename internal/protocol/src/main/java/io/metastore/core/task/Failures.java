@@ -35,7 +35,7 @@ public final class Failures {
   }
 
   /** Returns a failure and its causes. */
-  static Stream<Throwable> chain(Throwable failure) {
+  public static Stream<Throwable> chain(Throwable failure) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(CAUSES_MAX);
   }
 }

@@ -1,6 +1,7 @@
 package io.metastore.core.tls;
 
 import io.metastore.core.task.TaskScope;
+import io.metastore.protocol.Diagnosis;
 import io.metastore.protocol.logging.LogLine;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -244,14 +245,17 @@ public final class TlsCredentials implements AutoCloseable {
         .filter(next -> next.getValue().minus(WARNING_TIME).isBefore(now))
         .ifPresent(
             next -> {
-              nextWarning = now.plus(Duration.ofDays(1));
+              Instant tomorrow = now.plus(Duration.ofDays(1));
+              boolean expired = next.getValue().isBefore(now);
+              nextWarning =
+                  expired || tomorrow.isBefore(next.getValue()) ? tomorrow : next.getValue();
               LogLine.warn(LOG)
                   .addKeyValue("for", purpose)
                   .addKeyValue("file", next.getKey())
                   .addKeyValue("expiry", next.getValue())
                   .log(
-                      next.getValue().isBefore(now)
-                          ? "certificate has expired, replace the file"
+                      expired
+                          ? Diagnosis.expiredCertificate("this process", purpose, "the file").text()
                           : "certificate expires soon, replace the file");
             });
   }

@@ -3,6 +3,7 @@ package io.metastore.tools.command;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.client.CommandClient;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.context.AccessFlags;
 import io.metastore.tools.terminal.CommandFailure;
@@ -52,7 +53,7 @@ abstract class ClientCommand implements Callable<Integer> {
 
   private @Nullable StandardStreams streams;
   private @Nullable CommandOutput output;
-  private @Nullable OverviewClient overview;
+  private @Nullable ClusterSurvey survey;
   private String endpoints = "";
 
   /** Work without a cluster, which returns the exit code. */
@@ -148,17 +149,17 @@ abstract class ClientCommand implements Callable<Integer> {
           ConnectOptions options = access.resolve(streams()).connection(streams());
           endpoints =
               options.endpoints().stream().map(URI::toString).collect(Collectors.joining(","));
-          try (Metastore store = Metastore.connect(options);
+          try (Metastore store = CommandClient.connect(options);
               OverviewClient reports = new OverviewClient(options)) {
-            overview = reports;
+            survey = new ClusterSurvey(store, reports, options);
             return work.run(store);
           }
         });
   }
 
   /** Returns the verdict on the cluster, within {@link #connected}. */
-  final ClusterHealth health(Metastore store) throws IOException {
-    return ClusterHealth.of(store, Objects.requireNonNull(overview), endpoints);
+  final ClusterHealth health() throws IOException {
+    return Objects.requireNonNull(survey).run();
   }
 
   /** Prints rows from the cluster as a table. */

@@ -3,35 +3,62 @@ package io.metastore.tools.command;
 import io.metastore.api.ClusterMember;
 import io.metastore.api.Status;
 import io.metastore.api.StatusReport;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.ClusterReport.Entry;
+import io.metastore.core.message.MemberListResponse;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.message.StatusResponse;
+import io.metastore.protocol.Diagnosis;
+import io.metastore.protocol.Obstacle;
+import io.metastore.protocol.StatusTexts;
+import io.metastore.tools.context.RepeatedEndpoints;
+import io.metastore.tools.health.ClientEvidence;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Report of a cluster as a client finds it. The client's own calls of {@code Status} decide who
- * answers, which also works for etcd. MetaStore's overview adds backups, disks and certificates.
- * Stateless.
+ * A cluster as a client finds it. A member is up if it answers the client or the reporting member
+ * (ADR 100).
+ *
+ * @param members the results of the client's own calls of {@code Status}, which etcd answers too
+ * @param overview the report of one member. That of etcd has no members. Null if none has come
+ * @param endpoints the URLs that the user has named
  */
-final class ClientView {
+record ClientView(
+    Map<ClusterMember, StatusReport> members,
+    @Nullable ClusterReport overview,
+    List<EndpointProbe> probes,
+    List<URI> endpoints) {
+  static final ClientView EMPTY = new ClientView(Map.of(), null, List.of(), List.of());
+
   private static final Pattern ALARM =
       Pattern.compile("(?:memberID:\\s*(\\d+)\\s+)?alarm:\\s*(NOSPACE|CORRUPT)");
 
-  private ClientView() {}
+  static boolean hasLeader(StatusReport report) {
+    return report instanceof StatusReport.Answered own && own.status().raft().leaderId() != 0;
+  }
 
-  static ClusterReport of(Map<ClusterMember, StatusReport> members, ClusterReport overview) {
-    List<Entry> entries =
-        members.entrySet().stream()
-            .map(member -> entry(member.getKey(), member.getValue(), overview))
-            .toList();
+  boolean knowsLeader() {
+    return entries().stream().anyMatch(entry -> entry.getReport().getStatus().getLeader() != 0);
+  }
+
+  /** Returns the report with all that is known of each member. */
+  ClusterReport report() {
+    List<Entry> entries = entries();
     // A replica may report alarms that have ended, so they count only if no voter has answered.
     List<Entry> voters =
         entries.stream()
@@ -45,10 +72,9 @@ final class ClientView {
                 .map(ClientView::alarm)
                 .distinct()
                 .toList();
-    return overview.toBuilder()
-        .clearMembers()
+    return ClusterReport.newBuilder()
+        .setReporter(overview == null ? 0 : overview.getReporter())
         .addAllMembers(entries)
-        .clearAlarms()
         .addAllAlarms(alarms)
         .build();
   }
@@ -60,29 +86,60 @@ final class ClientView {
         .build();
   }
 
-  private static Entry entry(ClusterMember member, StatusReport report, ClusterReport overview) {
-    Entry.Builder entry =
-        overview.getMembersList().stream()
-            .filter(each -> each.getMember().getID() == member.id())
-            .findAny()
-            .orElse(Entry.getDefaultInstance())
-            .toBuilder();
+  private List<Entry> entries() {
+    return members.keySet().stream().map(this::entry).toList();
+  }
+
+  private Optional<Entry> reported(long id) {
+    return Optional.ofNullable(overview).stream()
+        .flatMap(report -> report.getMembersList().stream())
+        .filter(each -> each.getMember().getID() == id)
+        .findAny();
+  }
+
+  boolean isReportedUp(ClusterMember member) {
+    return reported(member.id()).filter(Entry::getAnswers).isPresent();
+  }
+
+  private boolean answersClient(ClusterMember member) {
+    // Without the word of another member, a server that has no leader would count as well.
+    return members.get(member) instanceof StatusReport.Answered
+        || (reported(member.id()).isPresent() && saysLeaderless(member));
+  }
+
+  /** A URL that several members advertise, such as localhost, proves nothing about one of them. */
+  private boolean saysLeaderless(ClusterMember member) {
+    return probes.stream()
+        .filter(EndpointProbe::leaderless)
+        .anyMatch(probe -> owners(probe.url()).equals(List.of(member)));
+  }
+
+  private List<ClusterMember> owners(URI url) {
+    return members.keySet().stream().filter(each -> each.clientUrls().contains(url)).toList();
+  }
+
+  private Entry entry(ClusterMember member) {
+    Entry.Builder entry = reported(member.id()).orElse(Entry.getDefaultInstance()).toBuilder();
     entry
+        .setAnswers(entry.getAnswers() || answersClient(member))
         .getMemberBuilder()
         .setID(member.id())
         .setName(member.name())
         .setIsLearner(member.learner())
         .setMetastoreReplica(member.replica())
+        .clearPeerURLs()
+        .addAllPeerURLs(member.peerUrls().stream().map(URI::toString).toList())
         .clearClientURLs()
         .addAllClientURLs(member.clientUrls().stream().map(URI::toString).toList());
-    if (report instanceof StatusReport.Answered(Status status, long quota, Duration took)) {
+    if (members.get(member)
+        instanceof StatusReport.Answered(Status status, long quota, Duration took)) {
       entry
-          .setAnswers(true)
           .getReportBuilder()
           .setStatus(
               StatusResponse.newBuilder()
                   .setHeader(ResponseHeader.newBuilder().setRevision(status.revision()))
-                  .setVersion(status.member().version())
+                  // MetaStore names a version of etcd here, so only etcd's own counts.
+                  .setVersion(isEtcd() ? status.member().version() : "")
                   .setIsLearner(status.member().learner())
                   .setLeader(status.raft().leaderId())
                   .setRaftTerm(status.raft().term())
@@ -91,12 +148,122 @@ final class ClientView {
                   .setDbSize(status.sizes().totalBytes())
                   .setDbSizeQuota(quota)
                   .addAllErrors(status.errors()));
-    } else if (!member.clientUrls().isEmpty()
-        && !entry.getReport().getCorrupt()
-        && !entry.getReport().getDamaged()) {
-      // Otherwise the overview says why the member serves no clients.
-      entry.setAnswers(false).clearReport();
     }
     return entry.build();
+  }
+
+  private boolean isEtcd() {
+    return overview != null && overview.getMembersCount() == 0;
+  }
+
+  /** Returns what the client adds to the {@link #report()}. */
+  ClientEvidence evidence(boolean serves) {
+    Map<Long, String> unconfirmed = new HashMap<>();
+    Set<Long> cutOff = new HashSet<>();
+    members.forEach(
+        (member, report) -> {
+          if (isCutOff(member)) {
+            cutOff.add(member.id());
+          } else if (report instanceof StatusReport.Failed(MetastoreException e)
+              && !answersClient(member)
+              && !member.clientUrls().isEmpty()
+              && reported(member.id()).isEmpty()) {
+            unconfirmed.put(member.id(), ClusterFailures.reason(e));
+          }
+        });
+    return new ClientEvidence(serves, unconfirmed, cutOff);
+  }
+
+  /** A late report alone may come from a busy member, so a second sign is needed. */
+  private boolean isCutOff(ClusterMember member) {
+    Entry reported = reported(member.id()).orElse(null);
+    if (overview == null || reported == null || reported.getAnswers() || !answersClient(member)) {
+      return false;
+    }
+    return Obstacle.named(reported.getObstacle()) != Obstacle.SILENCE
+        || lacksLeader(entry(member))
+        || reported(overview.getReporter()).filter(ClientView::lacksLeader).isPresent();
+  }
+
+  private static boolean lacksLeader(Entry entry) {
+    StatusResponse status = entry.getReport().getStatus();
+    return status.getLeader() == 0 || status.getErrorsList().contains(StatusTexts.STALLED);
+  }
+
+  /** Returns the problem of endpoints that lead to several clusters; empty if they lead to one. */
+  Optional<String> severalClusters() {
+    List<MemberListResponse> clusters = new ArrayList<>();
+    List<URI> urls = new ArrayList<>();
+    for (EndpointProbe probe : probes) {
+      MemberListResponse list = probe.members();
+      if (list != null
+          && endpoints.contains(probe.url())
+          && clusters.stream().allMatch(other -> RepeatedEndpoints.contradict(other, list))) {
+        clusters.add(list);
+        urls.add(probe.url());
+      }
+    }
+    return urls.size() < 2
+        ? Optional.empty()
+        : Optional.of(
+            "The endpoints %s belong to different clusters, each with its own data."
+                    .formatted(urls.stream().map(URI::toString).collect(Collectors.joining(", ")))
+                + " Name the endpoints of one cluster only. If these servers should be one, see"
+                + " \"Servers that each stay alone\" in troubleshooting.md.");
+  }
+
+  /**
+   * Returns what is wrong with the client URLs of members that are up.
+   *
+   * @param serious true for URLs that the user has named or that fail in TLS. The others may just
+   *     be of another network
+   */
+  List<String> unusableUrls(boolean serious) {
+    List<String> texts = new ArrayList<>();
+    members.forEach(
+        (member, report) -> {
+          if (report instanceof StatusReport.Failed(MetastoreException e)
+              && isReportedUp(member)
+              && !member.clientUrls().isEmpty()) {
+            Obstacle obstacle = Obstacle.of(e);
+            boolean named = member.clientUrls().stream().anyMatch(endpoints::contains);
+            if (serious == (!member.replica() && (named || obstacle.isOfTls()))) {
+              texts.add(
+                  "Member %s is up, but does not answer this command at %s (%s). %s"
+                      .formatted(
+                          ClusterHealth.name(member),
+                          member.clientUrls().getFirst(),
+                          ClusterFailures.reason(e),
+                          obstacle.isOfTls()
+                              ? Diagnosis.forCommand(obstacle)
+                              : "If clients here need it, check the network and its"
+                                  + " --advertise-client-urls."));
+            }
+          }
+        });
+    return texts.stream().sorted().toList();
+  }
+
+  /** Returns notes on what the verdict leaves out. */
+  List<String> gaps() {
+    List<String> notes = new ArrayList<>();
+    members.forEach(
+        (member, report) -> {
+          if (report instanceof StatusReport.Answered && !isEtcd() && !isReportedUp(member)) {
+            notes.add(
+                "The backups, disks and certificates of %s could not be checked."
+                    .formatted(ClusterHealth.name(member)));
+          }
+        });
+    for (EndpointProbe probe : probes) {
+      Diagnosis unreachable = probe.unreachable();
+      if (owners(probe.url()).isEmpty() && (unreachable != null || probe.leaderless())) {
+        notes.add(
+            unreachable == null
+                ? "The server at " + probe.url() + " has no leader."
+                : unreachable.text());
+      }
+    }
+    return notes;
   }
 }

@@ -4,6 +4,8 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnknownOutcomeException;
+import io.metastore.client.CommandClient;
+import io.metastore.protocol.Obstacle;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.CommandFailure;
 
@@ -13,11 +15,15 @@ final class ClusterFailures {
 
   static CommandFailure explain(MetastoreException e, String endpoints) {
     String reason = reason(e);
+    if (CommandClient.isUnreachable(e)) {
+      return new CommandFailure(ExitCodes.UNAVAILABLE, reason);
+    }
     if (!(e instanceof RefusedException)
         && e.code() != ErrorCode.LEARNER_NOT_READY
         && e.code() != ErrorCode.UNHEALTHY) {
       String outcome = e instanceof UnknownOutcomeException ? "; a write may have happened" : "";
-      return new CommandFailure(ExitCodes.UNAVAILABLE, endpoints + ": " + reason + outcome);
+      return new CommandFailure(
+          ExitCodes.UNAVAILABLE, endpoints + ": " + reason + outcome + "; see `metastore status`");
     }
     String remedy = remedy(e.code());
     return new CommandFailure(
@@ -26,6 +32,9 @@ final class ClusterFailures {
 
   /** Returns the first line of a failure, without etcd's prefixes. */
   static String reason(MetastoreException e) {
+    if (!(e instanceof RefusedException) && Obstacle.of(e).isDefinite()) {
+      return Obstacle.describe(e);
+    }
     return String.valueOf(e.getMessage())
         .lines()
         .findFirst()
@@ -55,7 +64,8 @@ final class ClusterFailures {
       case FUTURE_REV -> "`metastore status` shows the current revision";
       case USER_EMPTY -> "authentication is on; log in with --user or a context";
       case PERMISSION_DENIED -> "use another --user, or see `metastore role grant`";
-      case NO_SPACE -> "delete keys, run `metastore compact`, then `metastore alarm disarm`";
+      case NO_SPACE ->
+          "add space, or delete keys, run `metastore compact`, then `metastore alarm disarm`";
       case ROOT_USER_NOT_EXIST -> "run `metastore user add root`";
       case ROOT_ROLE_NOT_EXIST -> "run `metastore user grant root root`";
       case LEARNER_NOT_READY -> "try again when `metastore status` shows no lag";

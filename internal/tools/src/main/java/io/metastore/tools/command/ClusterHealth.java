@@ -1,35 +1,26 @@
 package io.metastore.tools.command;
 
 import io.metastore.api.ClusterMember;
-import io.metastore.api.Metastore;
-import io.metastore.api.Range;
-import io.metastore.api.StatusReport;
-import io.metastore.api.StatusReport.Answered;
-import io.metastore.api.error.MetastoreException;
-import io.metastore.api.error.RefusedException;
 import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.ClusterReport.Entry;
 import io.metastore.core.message.StatusResponse;
-import io.metastore.tools.ExitCodes;
+import io.metastore.tools.health.ClientEvidence;
 import io.metastore.tools.health.ClusterFindings;
 import io.metastore.tools.terminal.CommandOutput;
 import io.metastore.tools.terminal.OutputRow;
 import io.metastore.tools.terminal.TextStyle;
-import java.io.IOException;
-import java.net.URI;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link ClusterFindings} as a command shows them. They are critical only if reads fail or an
- * alarm is raised. Precautions are notes, because scripts wait for the exit code 0.
+ * The {@link ClusterFindings} as a command shows them. They are critical only if reads fail, an
+ * alarm is raised, or the endpoints lead to several clusters. Precautions are notes, because
+ * scripts wait for the exit code 0.
  */
 final class ClusterHealth {
   /** State of a cluster, with the exit code that monitors such as Nagios expect for it. */
@@ -49,7 +40,8 @@ final class ClusterHealth {
 
   private final ClusterReport cluster;
   private final ClusterFindings findings;
-  private final boolean serves;
+  private final ClientEvidence evidence;
+  private final boolean critical;
   // The style of each problem, by its text; the worst first.
   private final Map<String, TextStyle> problems = new LinkedHashMap<>();
   private final List<String> notes = new ArrayList<>();
@@ -57,98 +49,27 @@ final class ClusterHealth {
   /**
    * Judges a cluster.
    *
-   * @param overview null if no member has sent one
-   * @param failure the reason why the cluster serves no linearizable read
+   * @param failures the reasons why the cluster serves no linearizable read
    */
-  ClusterHealth(
-      Map<ClusterMember, StatusReport> members,
-      @Nullable ClusterReport overview,
-      @Nullable String failure) {
-    Map<Long, String> reasons = new HashMap<>();
-    members.forEach(
-        (member, report) -> {
-          if (report instanceof StatusReport.Failed(MetastoreException e)) {
-            if (!member.clientUrls().isEmpty()) {
-              reasons.put(member.id(), ClusterFailures.reason(e));
-            }
-          } else if (overview == null || lacksAnswer(overview, member)) {
-            notes.add(
-                "The backups, disks and certificates of "
-                    + name(member)
-                    + " could not be checked.");
-          }
-        });
-    serves = failure == null && knowsLeader(members);
-    cluster =
-        ClientView.of(members, overview == null ? ClusterReport.getDefaultInstance() : overview);
-    findings = new ClusterFindings(cluster, serves, reasons);
-    if (failure != null) {
-      problems.put(failure, TextStyle.RED);
-    }
+  ClusterHealth(ClientView view, List<String> failures) {
+    cluster = view.report();
+    evidence = view.evidence(failures.isEmpty() && view.knowsLeader());
+    findings = new ClusterFindings(cluster, evidence);
+    Optional<String> split = view.severalClusters();
+    critical = !evidence.serves() || cluster.getAlarmsCount() > 0 || split.isPresent();
+    split.ifPresent(text -> problems.put(text, TextStyle.RED));
+    failures.forEach(text -> problems.put(text, TextStyle.RED));
     for (ClusterFindings.Finding found : findings.all()) {
       if (found.precaution()) {
-        notes.add(text(found));
+        notes.add(found.text());
       } else {
-        problems.put(text(found), found.critical() ? TextStyle.RED : TextStyle.YELLOW);
+        problems.put(found.text(), found.critical() ? TextStyle.RED : TextStyle.YELLOW);
       }
     }
-    findings.notes().forEach(found -> notes.add(text(found)));
-  }
-
-  private static boolean lacksAnswer(ClusterReport overview, ClusterMember member) {
-    return overview.getMembersList().stream()
-        .anyMatch(entry -> entry.getMember().getID() == member.id() && !entry.getAnswers());
-  }
-
-  private static boolean knowsLeader(Map<ClusterMember, StatusReport> members) {
-    return members.values().stream()
-        .anyMatch(report -> report instanceof Answered own && own.status().raft().leaderId() != 0);
-  }
-
-  private static String text(ClusterFindings.Finding finding) {
-    return finding.summary() + ". " + finding.remedy();
-  }
-
-  /** Asks a cluster. Throws only if the user is refused. */
-  static ClusterHealth of(Metastore store, OverviewClient overview, String endpoints)
-      throws IOException {
-    Map<ClusterMember, StatusReport> members = Map.of();
-    String failure = null;
-    try {
-      members = store.admin().memberStatuses();
-      if (knowsLeader(members)) {
-        read(store);
-      } else {
-        for (StatusReport report : members.values()) {
-          if (report instanceof StatusReport.Failed(RefusedException refusal)) {
-            throw refusal;
-          }
-        }
-      }
-    } catch (MetastoreException e) {
-      if (ClusterFailures.exitCode(e.code()) == ExitCodes.DENIED) {
-        throw e;
-      }
-      failure = "No answer from " + endpoints + ": " + ClusterFailures.reason(e);
-    }
-    List<URI> silent =
-        members.entrySet().stream()
-            .filter(member -> member.getValue() instanceof StatusReport.Failed)
-            .flatMap(member -> member.getKey().clientUrls().stream())
-            .toList();
-    return new ClusterHealth(
-        members, members.isEmpty() ? null : overview.cluster(silent).orElse(null), failure);
-  }
-
-  private static void read(Metastore store) {
-    try {
-      store.range(Range.of("health").countOnly());
-    } catch (RefusedException e) {
-      // The permission is checked after a quorum has confirmed the read.
-      if (ClusterFailures.exitCode(e.code()) != ExitCodes.DENIED) {
-        throw e;
-      }
-    }
+    view.unusableUrls(true).forEach(text -> problems.put(text, TextStyle.YELLOW));
+    findings.notes().forEach(found -> notes.add(found.text()));
+    notes.addAll(view.unusableUrls(false));
+    notes.addAll(view.gaps());
   }
 
   /** Returns the name of a member, or its id if it has never started. */
@@ -157,7 +78,7 @@ final class ClusterHealth {
   }
 
   Level level() {
-    if (!serves || cluster.getAlarmsCount() > 0) {
+    if (critical) {
       return Level.CRITICAL;
     }
     return problems.isEmpty() ? Level.HEALTHY : Level.DEGRADED;
@@ -203,10 +124,21 @@ final class ClusterHealth {
   private String up(boolean replicas) {
     List<Entry> all =
         cluster.getMembersList().stream().filter(entry -> isReplica(entry) == replicas).toList();
-    return "%d of %s up"
-        .formatted(
-            all.stream().filter(Entry::getAnswers).count(),
-            Notation.count(all.size(), replicas ? "replica" : "member"));
+    long up = all.stream().filter(Entry::getAnswers).count();
+    long unknown =
+        all.stream()
+            .filter(entry -> evidence.unconfirmed().containsKey(entry.getMember().getID()))
+            .count();
+    if (evidence.serves()) {
+      // The read has shown that a majority is up, also if this command reaches fewer.
+      List<Entry> voters = all.stream().filter(each -> !each.getMember().getIsLearner()).toList();
+      long unseen = voters.size() / 2 + 1 - voters.stream().filter(Entry::getAnswers).count();
+      long proven = voters.isEmpty() ? 0 : Math.clamp(unseen, 0, unknown);
+      up += proven;
+      unknown -= proven;
+    }
+    return "%d of %s up".formatted(up, Notation.count(all.size(), replicas ? "replica" : "member"))
+        + (unknown == 0 ? "" : ", " + unknown + " unknown");
   }
 
   private List<OutputRow> memberRows(boolean json) {
@@ -220,6 +152,7 @@ final class ClusterHealth {
     Optional<StatusResponse> status =
         entry.hasReport() ? Optional.of(entry.getReport().getStatus()) : Optional.empty();
     Optional<Long> size = status.map(StatusResponse::getDbSize);
+    String version = findings.version(entry);
     boolean missed = !entry.getAnswers() && !isReplica(entry);
     OutputRow row =
         new OutputRow()
@@ -230,7 +163,7 @@ final class ClusterHealth {
             .with(
                 json ? "size_bytes" : "size",
                 json ? size.orElse(null) : size.map(Notation::size).orElse(null))
-            .with("version", status.map(StatusResponse::getVersion).orElse(null))
+            .with("version", version.isEmpty() ? null : version)
             .with("client_urls", entry.getMember().getClientURLsList())
             .styled(missed ? TextStyle.RED : TextStyle.PLAIN);
     return json

@@ -2,6 +2,8 @@ package io.metastore.tools.command;
 
 import io.metastore.api.ClusterMember;
 import io.metastore.api.Metastore;
+import io.metastore.api.net.HostPort;
+import io.metastore.api.net.Urls;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.context.DurationText;
 import io.metastore.tools.terminal.CommandFailure;
@@ -15,6 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -27,6 +31,9 @@ import picocli.CommandLine.Parameters;
 final class MemberCommand extends ClientCommand {
   private static final String MEMBER = "Name or id of the member.";
   private static final String URLS = "URLs at which the others reach it, separated by commas.";
+
+  /** IP addresses, and the name of loopback. */
+  private static final Pattern OWN_HOST = Pattern.compile("[\\d.]+|.*:.*|localhost");
 
   @Command(name = "list", description = "List the members.")
   int list() throws IOException {
@@ -66,8 +73,9 @@ final class MemberCommand extends ClientCommand {
           ClusterMember added =
               learner ? store.admin().addLearner(urls(urls)) : store.admin().addMember(urls(urls));
           List<String> cluster = new ArrayList<>();
-          others.forEach(
-              other -> other.peerUrls().forEach(url -> cluster.add(other.name() + "=" + url)));
+          for (ClusterMember other : others) {
+            other.peerUrls().forEach(url -> cluster.add(ClusterHealth.name(other) + "=" + url));
+          }
           added.peerUrls().forEach(url -> cluster.add(name + "=" + url));
           String initial = String.join(",", cluster);
           String id = Notation.id(added.id());
@@ -78,9 +86,36 @@ final class MemberCommand extends ClientCommand {
           if (!out().isJson()) {
             out().line("  --name=" + name + " --initial-cluster-state=existing");
             out().line("  --initial-advertise-peer-urls=" + urls + " --initial-cluster=" + initial);
+            out().line("  --listen-peer-urls=" + listenUrls(added.peerUrls()));
+            out().line(furtherSettings(added));
           }
           return 0;
         });
+  }
+
+  /** A name may be that of a proxy or a service, so its member listens on all interfaces. */
+  static String listenUrls(List<URI> advertised) {
+    return advertised.stream()
+        .map(
+            url ->
+                HostPort.in(url).isEmpty() || OWN_HOST.matcher(Urls.host(url)).matches()
+                    ? url.toString()
+                    : url.getScheme() + "://0.0.0.0:" + url.toString().replaceAll(".*:|/$", ""))
+        .distinct()
+        .collect(Collectors.joining(","));
+  }
+
+  private String furtherSettings(ClusterMember added) {
+    List<String> flags = new ArrayList<>(List.of("empty --data-dir", "--listen-client-urls"));
+    if (added.peerUrls().stream().anyMatch(Urls::isSecure)) {
+      flags.add("--peer-cert-file, --peer-key-file, --peer-trusted-ca-file");
+    }
+    if (endpoints().startsWith("https:")) {
+      flags.add("--cert-file, --key-file");
+    }
+    return "It also needs its own "
+        + String.join(", ", flags)
+        + ", and the settings that the other members share.";
   }
 
   @Command(name = "promote", description = "Give a learner its vote.")

@@ -5,7 +5,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.CommandFailure;
 import java.io.IOException;
-import java.util.Map;
+import java.util.List;
 import picocli.CommandLine.Command;
 
 /** Command {@code metastore status}. */
@@ -16,13 +16,13 @@ import picocli.CommandLine.Command;
     exitCodeList = {
       "0:healthy",
       "1:degraded: the cluster serves, but needs attention",
-      "2:critical: it refuses reads or writes, or does not answer; or an argument is wrong",
+      "2:critical: it refuses reads or writes, does not answer, or is several clusters; or an argument is wrong",
       "9:the user is refused"
     })
 final class StatusCommand extends ConnectedCommand {
   @Override
   int run(Metastore store) throws IOException {
-    return print(health(store));
+    return print(health());
   }
 
   private int print(ClusterHealth health) {
@@ -42,7 +42,7 @@ final class StatusCommand extends ConnectedCommand {
       return failure;
     }
     String reason = String.valueOf(failure.getMessage());
-    int exitCode = print(new ClusterHealth(Map.of(), null, reason));
+    int exitCode = print(new ClusterHealth(ClientView.EMPTY, List.of(reason)));
     out().flush();
     return new CommandFailure(exitCode, reason);
   }

@@ -114,7 +114,7 @@ final class TopCommand extends ClientCommand {
       for (long screen = 0; screen < count; screen++) {
         Map<Bytes, Activity> folders = collect(watch, System.nanoTime() + intervalNanos);
         long end = System.nanoTime();
-        ClusterHealth health = health(store);
+        ClusterHealth health = health();
         long newest = Math.max(revision, health.revision());
         print(health, newest - revision, folders, (end - start) / 1e9);
         revision = newest;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Values of several {@code --endpoints} flags. They may be members of one cluster. But an alias may
  * also name one cluster and its user another, so each flag's endpoints are asked for their cluster.
  */
-final class RepeatedEndpoints {
+public final class RepeatedEndpoints {
   private final List<String> flags;
 
   /** Members by the value of the flag whose endpoint has listed them. */
@@ -82,8 +82,11 @@ final class RepeatedEndpoints {
     }
   }
 
-  /** Ids derive from the peer URLs, so all servers with the default URL have the same ids. */
-  private static boolean contradict(MemberListResponse one, MemberListResponse other) {
+  /**
+   * Returns true if two answers are from different clusters. Ids derive from the peer URLs, so all
+   * servers with the default URL have the same ids.
+   */
+  public static boolean contradict(MemberListResponse one, MemberListResponse other) {
     return one.getHeader().getClusterId() != other.getHeader().getClusterId()
         || (one.getHeader().getMemberId() == other.getHeader().getMemberId()
             && !ownUrls(one).equals(ownUrls(other)));

@@ -5,15 +5,19 @@ import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.ClusterReport.Entry;
-import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberReport;
 import io.metastore.core.message.StatusResponse;
+import io.metastore.protocol.Diagnosis;
+import io.metastore.protocol.DiskAlarmIds;
 import io.metastore.protocol.StatusTexts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Conclusions from the reports of a cluster's members: roles, lag, problems and their remedies. */
@@ -27,7 +31,7 @@ public final class ClusterFindings {
 
   private final ClusterReport cluster;
   private final boolean serves;
-  private final Map<Long, String> failures;
+  private final MissingMembers missing;
   private final @Nullable Entry leader;
 
   /**
@@ -40,23 +44,27 @@ public final class ClusterFindings {
     Finding(boolean critical, String summary, String remedy) {
       this(critical, false, summary, remedy);
     }
+
+    Finding(boolean critical, Diagnosis diagnosis) {
+      this(critical, diagnosis.cause(), diagnosis.remedy());
+    }
+
+    /** Returns the summary and the remedy in one line. */
+    public String text() {
+      return new Diagnosis(summary, remedy).text();
+    }
   }
 
   /** Judges the report that a member has collected. */
   public ClusterFindings(ClusterReport cluster) {
-    this(cluster, false, Map.of());
+    this(cluster, ClientEvidence.NONE);
   }
 
-  /**
-   * Judges the report that a client has collected.
-   *
-   * @param serves true if a read has shown that there is a leader, which the client may not reach
-   * @param failures the reasons why the client has no answers, by member id
-   */
-  public ClusterFindings(ClusterReport cluster, boolean serves, Map<Long, String> failures) {
+  /** Judges the report that a client has collected. */
+  public ClusterFindings(ClusterReport cluster, ClientEvidence client) {
     this.cluster = cluster;
-    this.serves = serves;
-    this.failures = Map.copyOf(failures);
+    serves = client.serves();
+    missing = new MissingMembers(cluster, client);
     // A deposed leader may not know it yet, so the member with the highest term is asked.
     long id =
         cluster.getMembersList().stream()
@@ -76,6 +84,21 @@ public final class ClusterFindings {
   public static String name(Entry entry) {
     String name = entry.getMember().getName();
     return name.isEmpty() ? Long.toHexString(entry.getMember().getID()) : name;
+  }
+
+  /** Returns true if the cluster has a leader. */
+  public boolean hasLeader() {
+    return leader != null || serves;
+  }
+
+  /** Returns a member's release of MetaStore, or its version of etcd; empty if it is unknown. */
+  public String version(Entry entry) {
+    MemberReport report = entry.getReport();
+    return isEtcd() ? report.getStatus().getVersion() : report.getVersion();
+  }
+
+  private boolean isEtcd() {
+    return cluster.getReporter() == 0;
   }
 
   /** Returns {@code leader}, {@code follower}, {@code learner} or {@code replica}. */
@@ -114,8 +137,8 @@ public final class ClusterFindings {
   /** Returns all problems but those of replicas, the critical ones first. */
   public List<Finding> all() {
     List<Finding> all = new ArrayList<>();
-    if (leader == null && !serves && cluster.getMembersCount() > 0) {
-      all.add(noLeader());
+    if (!hasLeader() && cluster.getMembersCount() > 0) {
+      all.add(missing.noLeader());
     }
     cluster.getAlarmsList().forEach(alarm -> all.add(of(alarm)));
     all.addAll(ofMembers(false));
@@ -126,9 +149,7 @@ public final class ClusterFindings {
               "The cluster lacks " + leader.getReport().getVotersMissing() + " of its voters",
               "Fewer disks have each write. Start more instances, or accept that with min-voters=1."));
     }
-    if (versions() > 1) {
-      all.add(new Finding(false, "The members have different versions", "Finish the upgrade."));
-    }
+    mixedVersions().ifPresent(all::add);
     all.sort(Comparator.comparing(Finding::critical).reversed());
     return all;
   }
@@ -146,31 +167,33 @@ public final class ClusterFindings {
         .toList();
   }
 
-  private long versions() {
-    return cluster.getMembersList().stream()
-        .filter(entry -> entry.hasReport() && !entry.getMember().getMetastoreReplica())
-        .map(entry -> entry.getReport().getStatus().getVersion())
-        .distinct()
-        .count();
+  /**
+   * Returns the finding about different versions; empty if there is one version. For MetaStore it
+   * is only a precaution, because the scripts of a rolling upgrade wait for a healthy cluster.
+   */
+  public Optional<Finding> mixedVersions() {
+    Map<String, String> versions = new HashMap<>();
+    cluster.getMembersList().stream()
+        .filter(entry -> !version(entry).isEmpty() && !entry.getMember().getMetastoreReplica())
+        .forEach(entry -> versions.put(name(entry), version(entry)));
+    Diagnosis mixed = Diagnosis.mixedReleases(versions);
+    return Set.copyOf(versions.values()).size() > 1
+        ? Optional.of(new Finding(false, !isEtcd(), mixed.cause(), mixed.remedy()))
+        : Optional.empty();
   }
 
-  private Finding noLeader() {
-    List<Entry> voters =
-        cluster.getMembersList().stream().filter(each -> !each.getMember().getIsLearner()).toList();
-    long running = voters.stream().filter(Entry::getAnswers).count();
-    return running > voters.size() / 2
-        ? new Finding(
-            true,
-            "The cluster has no leader",
-            "An election takes a few seconds. If this lasts, check the network between the members.")
-        : new Finding(
-            true,
-            "The cluster has no quorum: %d of %d voters answer".formatted(running, voters.size()),
-            "Reads and writes fail. Start the missing members. If they are lost for good, restore"
-                + " the cluster from a backup or from the last member.");
+  private static boolean isOfDisk(AlarmMember alarm, Entry entry) {
+    return alarm.getAlarm() == AlarmType.NOSPACE
+        && alarm.getMemberID() == DiskAlarmIds.of(entry.getMember().getID());
   }
 
-  private static Finding of(AlarmMember alarm) {
+  private Finding of(AlarmMember alarm) {
+    for (Entry entry : cluster.getMembersList()) {
+      if (isOfDisk(alarm, entry)) {
+        Diagnosis full = Diagnosis.fullDisk();
+        return new Finding(true, "Member " + name(entry) + ": " + full.cause(), full.remedy());
+      }
+    }
     String summary =
         "Alarm %s (id %s): ".formatted(alarm.getAlarm(), Long.toHexString(alarm.getMemberID()));
     return alarm.getAlarm() == AlarmType.NOSPACE
@@ -189,9 +212,23 @@ public final class ClusterFindings {
   private List<Finding> of(Entry entry) {
     String name = name(entry);
     if (!entry.getAnswers()) {
-      return List.of(silent(entry, name));
+      return List.of(missing.silent(entry, hasLeader()));
     }
     List<Finding> found = new ArrayList<>();
+    if (missing.isCutOff(entry)) {
+      found.add(missing.cutOff(entry));
+    } else if (hasLeader() && knowsNoLeader(entry)) {
+      found.add(
+          new Finding(
+              true,
+              "Member " + name + " knows no leader",
+              "Check the network between it and "
+                  + (leader == null ? "the others" : name(leader))
+                  + "."));
+    }
+    if (entry.getReport().getIgnoresList()) {
+      found.add(new Finding(true, Diagnosis.ignoredList(name)));
+    }
     if (entry.hasReport()) {
       store(entry, name, found);
       entry.getReport().getStatus().getErrorsList().stream()
@@ -201,7 +238,7 @@ public final class ClusterFindings {
                   found.add(
                       new Finding(
                           false, "Member " + name + " reports: " + error, "Check its log.")));
-      disks(entry.getReport(), name, found);
+      disks(entry, name, found);
       backups(entry.getReport(), name, found);
       certificates(entry.getReport(), name, found);
     }
@@ -215,27 +252,8 @@ public final class ClusterFindings {
             .anyMatch(alarm -> error.contains(alarm.getAlarm().name()));
   }
 
-  private Finding silent(Entry entry, String name) {
-    Member member = entry.getMember();
-    String failure = failures.get(member.getID());
-    String silence = name + " does not answer" + (failure == null ? "" : " (" + failure + ")");
-    if (member.getMetastoreReplica()) {
-      return new Finding(
-          false, "Replica " + silence, "The cluster does not need it. Start it, or remove it.");
-    }
-    if (member.getName().isEmpty()) {
-      return new Finding(
-          !member.getIsLearner(),
-          "Member " + name + " was added and has not started",
-          "Start it, or remove it.");
-    }
-    return new Finding(
-        !member.getIsLearner(),
-        "Member " + silence,
-        "Start it, or check the network to "
-            + String.join(
-                ", ", failure == null ? member.getPeerURLsList() : member.getClientURLsList())
-            + ". If it is lost for good, remove it and add a new member.");
+  private static boolean knowsNoLeader(Entry entry) {
+    return entry.hasReport() && entry.getReport().getStatus().getLeader() == 0;
   }
 
   private void store(Entry entry, String name, List<Finding> found) {
@@ -252,15 +270,6 @@ public final class ClusterFindings {
               true,
               "The store of " + name + " has a damaged file",
               "It needs an intact member and room for a copy, or else a backup. Check its disk."));
-    }
-    if ((leader != null || serves) && status.getLeader() == 0) {
-      found.add(
-          new Finding(
-              true,
-              "Member " + name + " knows no leader",
-              "Check the network between it and "
-                  + (leader == null ? "the others" : name(leader))
-                  + "."));
     }
     if (status.getErrorsList().contains(StatusTexts.STALLED)) {
       found.add(
@@ -286,7 +295,8 @@ public final class ClusterFindings {
     }
   }
 
-  private static void disks(MemberReport report, String name, List<Finding> found) {
+  private void disks(Entry entry, String name, List<Finding> found) {
+    MemberReport report = entry.getReport();
     if (!report.getDiskTrouble().isEmpty()) {
       found.add(
           new Finding(
@@ -294,14 +304,14 @@ public final class ClusterFindings {
               "A disk of " + name + " stalls: " + report.getDiskTrouble(),
               "Check the disk and what else uses it."));
     }
-    if (report.getDisksList().stream()
-        .anyMatch(disk -> disk.getFreeBytes() < 2 * disk.getReserveBytes())) {
-      found.add(
-          new Finding(
-              false,
-              /* precaution= */ true,
-              "A disk of " + name + " is running out of space",
-              "Add space, or delete keys and compact. --auto-compaction-retention bounds the history."));
+    List<MemberReport.Disk> disks = report.getDisksList();
+    if (disks.stream().anyMatch(disk -> disk.getFreeBytes() < 2 * disk.getReserveBytes())) {
+      // Below the reserve there may be no alarm: a member that the cluster can spare withdraws it.
+      boolean full = disks.stream().anyMatch(disk -> disk.getFreeBytes() < disk.getReserveBytes());
+      String state = full ? " is nearly full" : " is running out of space";
+      if (cluster.getAlarmsList().stream().noneMatch(alarm -> isOfDisk(alarm, entry))) {
+        found.add(new Finding(false, !full, "A disk of " + name + state, Diagnosis.MAKE_ROOM));
+      }
     }
   }
 
@@ -334,18 +344,19 @@ public final class ClusterFindings {
   private static void certificates(MemberReport report, String name, List<Finding> found) {
     for (MemberReport.Certificate certificate : report.getCertificatesList()) {
       Duration left = Duration.ofSeconds(certificate.getSecondsLeft());
-      if (left.compareTo(CERTIFICATE_NOTICE) < 0) {
+      Diagnosis expired =
+          Diagnosis.expiredCertificate(name, certificate.getPurpose(), certificate.getFile());
+      if (left.isNegative()) {
+        found.add(new Finding(true, expired));
+      } else if (left.compareTo(CERTIFICATE_NOTICE) < 0) {
         String when = left.toDays() < 2 ? "in under two days" : "in " + left.toDays() + " days";
         found.add(
             new Finding(
-                left.isNegative(),
-                /* precaution= */ !left.isNegative(),
-                "The certificate of %s for %s %s"
-                    .formatted(
-                        name,
-                        certificate.getPurpose(),
-                        left.isNegative() ? "has expired" : "expires " + when),
-                "Replace " + certificate.getFile() + ". The member reads it without a restart."));
+                false,
+                /* precaution= */ true,
+                "The certificate of %s for %s expires %s"
+                    .formatted(name, certificate.getPurpose(), when),
+                expired.remedy()));
       }
     }
   }

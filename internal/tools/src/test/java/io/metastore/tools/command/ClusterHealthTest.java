@@ -1,8 +1,10 @@
 package io.metastore.tools.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.jspecify.annotations.Nullable;
 import io.metastore.api.ClusterMember;
 import io.metastore.api.Status;
 import io.metastore.api.StatusReport;
@@ -23,6 +25,11 @@ final class ClusterHealthTest {
   private static final Map<ClusterMember, StatusReport> ALONE =
       Map.of(new ClusterMember(1, "n1", List.of(), List.of(), false), answer(1, 1, "3.7.1"));
 
+  private static ClusterHealth judge(
+      Map<ClusterMember, StatusReport> members, @Nullable ClusterReport overview) {
+    return new ClusterHealth(new ClientView(members, overview, List.of(), List.of()), List.of());
+  }
+
   private static StatusReport answer(long applied, long bytes, String version) {
     return new StatusReport.Answered(
         new Status(
@@ -37,14 +44,13 @@ final class ClusterHealthTest {
 
   private static void assertVerdict(Level level, String problem, StatusReport second) {
     ClusterHealth health =
-        new ClusterHealth(
+        judge(
             Map.of(
                 new ClusterMember(1, "n1", List.of(), List.of(), false),
                 answer(9000, 800, "3.7.1"),
                 new ClusterMember(2, "n2", List.of(), List.of(), false),
                 second),
-            OF_ETCD,
-            null);
+            OF_ETCD);
     assertEquals(level, health.level());
     assertTrue(health.row().json().contains("\"problems\":[" + problem), health.row()::json);
   }
@@ -66,14 +72,13 @@ final class ClusterHealthTest {
   }
 
   private static ClusterHealth withReplica(StatusReport voter, StatusReport replica, URI... urls) {
-    return new ClusterHealth(
+    return judge(
         Map.of(
             new ClusterMember(1, "n1", List.of(), List.of(), false),
             voter,
             new ClusterMember(2, "a", List.of(), List.of(urls), true, true),
             replica),
-        OF_ETCD,
-        null);
+        OF_ETCD);
   }
 
   private static void assertNote(String note, StatusReport replica, URI... urls) {
@@ -120,7 +125,7 @@ final class ClusterHealthTest {
   private static void assertReported(Level level, String text, MemberReport.Builder report) {
     ClusterReport.Builder overview = ClusterReport.newBuilder();
     overview.addMembersBuilder().setAnswers(true).setReport(report).getMemberBuilder().setID(1);
-    ClusterHealth health = new ClusterHealth(ALONE, overview.build(), null);
+    ClusterHealth health = judge(ALONE, overview.build());
     assertEquals(level, health.level(), health.row()::json);
     assertTrue(health.row().json().contains(text), health.row()::json);
   }
@@ -140,6 +145,51 @@ final class ClusterHealthTest {
     assertReported(Level.DEGRADED, "cannot save", monthly);
   }
 
+  private static ClusterMember listed(int id) {
+    return new ClusterMember(id, "n" + id, List.of(), List.of(URI.create("http://n" + id)), false);
+  }
+
+  @Test
+  void aMemberThatOnlyTheClientMissesGetsNoDestructiveAdvice() {
+    StatusReport silent = new StatusReport.Failed(MetastoreException.of(ErrorCode.TIMEOUT));
+    Map<ClusterMember, StatusReport> members =
+        Map.of(listed(1), answer(1, 1, "3.7.1"), listed(2), silent, listed(3), silent);
+    String ofEtcd = judge(members, OF_ETCD).row().json();
+    assertTrue(ofEtcd.contains("n2 does not answer this command"), ofEtcd);
+    assertFalse(ofEtcd.contains("remove") || ofEtcd.contains("empty"), ofEtcd);
+
+    ClusterReport.Builder overview = ClusterReport.newBuilder().setReporter(1);
+    for (int id = 1; id <= 3; id++) {
+      overview.addMembersBuilder().setAnswers(true).getMemberBuilder().setID(id);
+    }
+    assertEquals(Level.HEALTHY, judge(members, overview.build()).level());
+  }
+
+  @Test
+  void aLateReportAloneIsNoPartition() {
+    Map<ClusterMember, StatusReport> members =
+        Map.of(listed(1), answer(1, 1, "3.7.1"), listed(2), answer(1, 1, "3.7.1"));
+    ClusterReport.Builder overview = ClusterReport.newBuilder().setReporter(1);
+    ClusterReport.Entry.Builder reporter = overview.addMembersBuilder().setAnswers(true);
+    reporter.getMemberBuilder().setID(1);
+    reporter.getReportBuilder().getStatusBuilder().setLeader(1);
+    overview.addMembersBuilder().getMemberBuilder().setID(2);
+    assertEquals(Level.HEALTHY, judge(members, overview.build()).level());
+
+    overview.getMembersBuilder(1).setObstacle("CLOSED_PORT");
+    String json = judge(members, overview.build()).row().json();
+    assertTrue(json.contains("n2 runs, but is cut off from n1 (connection refused"), json);
+  }
+
+  @Test
+  void aDiskBelowItsReserveIsAProblemWithoutAnAlarm() {
+    MemberReport.Builder report = MemberReport.newBuilder();
+    report.addDisksBuilder().setReserveBytes(100).setFreeBytes(100);
+    assertReported(Level.HEALTHY, "running out of space", report);
+    report.getDisksBuilder(0).setFreeBytes(99);
+    assertReported(Level.DEGRADED, "nearly full", report);
+  }
+
   @Test
   void whatOnlyTheMembersKnowCountsToo() {
     assertReported(Level.DEGRADED, "damaged file", MemberReport.newBuilder().setDamaged(true));
@@ -148,6 +198,6 @@ final class ClusterHealthTest {
         "archive",
         MemberReport.newBuilder().setArchive(MemberReport.Backup.newBuilder().setFailures(1)));
     assertTrue(
-        new ClusterHealth(ALONE, null, null).row().json().contains("n1 could not be checked"));
+        judge(ALONE, null).row().json().contains("n1 could not be checked"));
   }
 }

@@ -75,6 +75,10 @@ const answering = (/** @type {Member[]} */ members) =>
 /** @param {{cluster: Cluster}} props */
 function Members({ cluster }) {
   const columns = ['Member', 'Role', 'Health', '#Lag', 'Version', '#Store', '#Free disk', 'Backup', 'Certificate'];
+  // A voter follows only if it answers, and if there is a leader.
+  const led = cluster.members.some((member) => member.role === 'leader');
+  const role = (/** @type {Member} */ member) =>
+    member.role === 'follower' && (!led || member.health === 'unreachable') ? 'voter' : member.role;
   const row = (/** @type {Member} */ member) => html`
     <tr key=${member.id} class="tight">
       <td>
@@ -82,7 +86,7 @@ function Members({ cluster }) {
         ${member.id === cluster.reporter && html` <span class="muted">this one</span>`}
         <small class="muted block">${member.client_urls[0] ?? (member.name ? 'no client URL' : 'not started yet')}</small>
       </td>
-      <td><span class="badge ${member.role}">${member.role}</span></td>
+      <td><span class="badge ${role(member)}">${role(member)}</span></td>
       <td><span class="state ${member.health}">${member.health}</span></td>
       <td class="number">${least([member.lag], number) ?? '–'}</td>
       <td>${member.version || '–'}</td>

@@ -6,6 +6,7 @@ import { html, useEffect } from '../core/preact.js';
 import { go, link } from '../core/route.js';
 import { submitted } from '../parts/layout.js';
 import { Failure, Notice } from '../parts/states.js';
+import { NoQuorum } from '../parts/verdict.js';
 
 /** @param {{error?: Error, onDone: () => void}} props the error is the refusal of the session */
 export function LoginPage({ error, onDone }) {
@@ -32,6 +33,7 @@ export function LoginPage({ error, onDone }) {
         html`<${Notice} title="Your session has ended" />`}
         ${hasStatus(error, 403) &&
         html`<${Notice} tone="warning" title="Your certificate or token names no user of this cluster" />`}
+        <${NoQuorum} />
         ${isPlain && html`<${Notice} tone="warning" title="This connection is not encrypted" />`}
         <label>User<input id="user" name="name" autocomplete="username" required /></label>
         <label>Password<input name="password" type="password" autocomplete="current-password" required /></label>

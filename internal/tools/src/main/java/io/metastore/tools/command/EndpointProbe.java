@@ -1,0 +1,73 @@
+package io.metastore.tools.command;
+
+import io.grpc.StatusRuntimeException;
+import io.metastore.api.ConnectOptions;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.client.RemoteMember;
+import io.metastore.core.message.MemberListRequest;
+import io.metastore.core.message.MemberListResponse;
+import io.metastore.core.task.TaskScope;
+import io.metastore.protocol.Call;
+import io.metastore.protocol.Diagnosis;
+import io.metastore.protocol.Obstacle;
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one client URL says by itself. A member without a leader says so before it asks for a token,
+ * in etcd too. So a probe shows a lost quorum although no login works then.
+ *
+ * @param leaderless true if a server has answered that it has no leader
+ * @param members null unless the server has listed them
+ * @param unreachable null unless the connection has failed
+ */
+record EndpointProbe(
+    URI url,
+    boolean leaderless,
+    @Nullable MemberListResponse members,
+    @Nullable Diagnosis unreachable) {
+
+  /** Probes all URLs at once. Only the options' own endpoints get the user's password. */
+  static List<EndpointProbe> of(List<URI> urls, ConnectOptions options)
+      throws IOException, InterruptedException {
+    Map<URI, EndpointProbe> probes = new ConcurrentHashMap<>();
+    try (TaskScope scope = TaskScope.open("metastore")) {
+      urls.stream()
+          .distinct()
+          .forEach(url -> scope.fork("probe", () -> probes.put(url, of(url, options))));
+      scope.join();
+    } catch (ExecutionException e) {
+      throw new IOException(String.valueOf(e.getCause()), e);
+    }
+    return urls.stream().distinct().map(probes::get).toList();
+  }
+
+  private static EndpointProbe of(URI url, ConnectOptions options) throws IOException {
+    try (RemoteMember member = RemoteMember.open(url, options)) {
+      member.requireLeader();
+      if (options.endpoints().contains(url)) {
+        member.logIn();
+      }
+      MemberListResponse members =
+          member.call(
+              Call.MEMBERS, MemberListRequest.getDefaultInstance(), options.requestTimeout());
+      return new EndpointProbe(url, false, members, null);
+    } catch (StatusRuntimeException e) {
+      ErrorCode code = ErrorCode.ofText(String.valueOf(e.getStatus().getDescription()));
+      return code == ErrorCode.OTHER
+          ? new EndpointProbe(url, false, null, unreachable(url, e))
+          : new EndpointProbe(url, code == ErrorCode.NO_LEADER, null, null);
+    }
+  }
+
+  private static Diagnosis unreachable(URI url, StatusRuntimeException failure) {
+    return new Diagnosis(
+        url + ": " + RemoteMember.reason(failure.getStatus()),
+        Diagnosis.forCommand(Obstacle.of(failure)));
+  }
+}

@@ -1,0 +1,37 @@
+// The state of the cluster outside its page: the dot in the header, and the notice at the login.
+
+import { get } from '../core/api.js';
+import { useLoad, useTick } from '../core/load.js';
+import { html } from '../core/preact.js';
+import { link } from '../core/route.js';
+import { Notice } from './states.js';
+
+const READING_MILLIS = 3000;
+const TIMEOUT_MILLIS = 10_000;
+
+/** @param {{revision: number, live: boolean}} props live is true while the member answers */
+export function Verdict({ revision, live }) {
+  const tick = useTick(READING_MILLIS);
+  /** @type {{data?: {health?: string, problems: {summary: string}[]}, error?: Error}} */
+  const { data, error } = useLoad(() => get('../cluster', AbortSignal.timeout(TIMEOUT_MILLIS)), [], live && tick);
+  if (!live) return html`<span class="state critical">Not connected</span>`;
+  if (!error && (!data || data.health === 'healthy')) {
+    return html`<span class="state ${data ? 'healthy' : 'pending'}">Revision ${revision}</span>`;
+  }
+  const health = (!error && data?.health) || 'unknown';
+  const title = error?.message ?? data?.problems[0]?.summary;
+  return html`
+    <a class="state ${health === 'critical' ? health : 'warning'}" href=${link('cluster')} title=${title}>
+      ${{ critical: 'Critical', degraded: 'Degraded' }[health] ?? 'State unknown'}
+    </a>
+  `;
+}
+
+/** Says why no login can succeed. It asks without a token. */
+export function NoQuorum() {
+  /** @param {AbortSignal} signal @returns {Promise<{summary?: string, remedy?: string}>} */
+  const read = (signal) =>
+    fetch('../health?serializable=true&explain=true', { signal, cache: 'no-store' }).then((answer) => answer.json());
+  const { data, error } = useLoad(read, [], useTick(READING_MILLIS));
+  return !error && data?.summary ? html`<${Notice} tone="critical" title=${data.summary}>${data.remedy}<//>` : null;
+}

@@ -17,6 +17,7 @@ import { Drafts } from './parts/drafts.js';
 import { Icon } from './parts/icon.js';
 import { Empty, Failure } from './parts/states.js';
 import { Name } from './parts/text.js';
+import { Verdict } from './parts/verdict.js';
 
 /** @import {View} from './core/preact.js' */
 /** @import {Session} from './core/session.js' */
@@ -60,9 +61,7 @@ function Header({ session, page, live }) {
       <a class="brand" href=${link('keys')}><img src="logo.svg" alt="" />MetaStore</a>
       <nav aria-label="Pages">${PAGES.map(item)}</nav>
       <div class="account">
-        <span class="state ${live ? 'healthy' : 'critical'}">
-          ${live ? `Revision ${session.revision}` : 'Not connected'}
-        </span>
+        <${Verdict} revision=${session.revision} live=${live} />
         ${session.user && html`<span class="badge"><${Name} of=${fromText(session.user)} /></span>`}
         ${hasToken()
           ? html`<button class="quiet" onClick=${signOut}>Sign out</button>`

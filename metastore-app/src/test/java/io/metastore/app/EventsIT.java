@@ -93,6 +93,7 @@ final class EventsIT {
       cluster.process("n2").kill();
       cluster.process("n3").kill();
       awaitEvent(first, "n1 .* leader lost");
+      awaitEvent(first, "n1 +warning +The cluster has no quorum");
       Command events = run(first, "events", "--user=" + ANN, "--json", "--limit=1");
       assertEquals(0, events.exitCode());
       assertEquals(1, events.output().lines().count(), events::output);

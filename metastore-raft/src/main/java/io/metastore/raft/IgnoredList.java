@@ -66,6 +66,7 @@ record IgnoredList(NodeStart start, PublishedViews views) {
   void warn() {
     if (applies()) {
       LogLine.warn(LOG)
+          .asEvent()
           .addKeyValue("name", start.options().member().name())
           .log(Diagnosis.ignoredList(start.options().member().name()).text());
     }

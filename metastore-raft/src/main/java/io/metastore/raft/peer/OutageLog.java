@@ -1,26 +1,28 @@
 package io.metastore.raft.peer;
 
-import java.util.function.LongSupplier;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.EnumSet;
-import java.util.HashSet;
-import java.util.Set;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.protocol.Diagnosis;
 import io.metastore.protocol.Obstacle;
+import io.metastore.protocol.logging.EventLog;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.MemberIds;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +54,7 @@ public final class OutageLog {
   private final Cluster cluster;
   private final PeerClient peers;
   private final ScopeTimer timer;
+  private final @Nullable EventLog events = EventLog.current();
   // True while the voters are asked again and again.
   private final AtomicBoolean surveying = new AtomicBoolean();
   // The members that this leader asks again and again.
@@ -184,6 +187,8 @@ public final class OutageLog {
   }
 
   private void warn(Diagnosis diagnosis) {
-    LogLine.warn(LOG).addKeyValue("name", name).log(diagnosis.text());
+    // An answer may arrive on a thread of gRPC.
+    EventLog.runFor(
+        events, () -> LogLine.warn(LOG).asEvent().addKeyValue("name", name).log(diagnosis.text()));
   }
 }

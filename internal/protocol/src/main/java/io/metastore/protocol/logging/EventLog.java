@@ -27,7 +27,7 @@ public final class EventLog {
   /** Number of events that a member keeps. */
   public static final int EVENTS_MAX = 500;
 
-  static final int CHARS_MAX = 400;
+  static final int CHARS_MAX = 800;
 
   private static final ThreadLocal<@Nullable EventLog> BOUND = new ThreadLocal<>();
 

@@ -27,7 +27,7 @@ export function Verdict({ revision, live }) {
   `;
 }
 
-/** Says why no login can succeed. It asks without a token. */
+/** Says at the login that there is no leader. It asks without a token. */
 export function NoQuorum() {
   /** @param {AbortSignal} signal @returns {Promise<{summary?: string, remedy?: string}>} */
   const read = (signal) =>

@@ -12,6 +12,7 @@ import io.metastore.core.tls.CertificateRequest.Usage;
 import io.metastore.core.tls.CertifiedKey;
 import io.metastore.core.tls.KeyFiles;
 import io.metastore.protocol.Diagnosis;
+import io.metastore.testkit.Etcd;
 import io.metastore.testkit.Installed;
 import io.metastore.testkit.network.FreePorts;
 import io.metastore.testkit.network.LinkFault;
@@ -91,7 +92,8 @@ final class OutagesIT {
 
       launch(cluster, "n3", peerTls(new Authority(folder, "other").member("third"), authority));
       awaitCutOff(verdicts, cluster, "its certificate was not issued by a trusted authority");
-      expired(authority, "third");
+      cluster.process("n3").kill();
+      launch(cluster, "n3", peerTls(expired(authority, "third"), authority));
       awaitCutOff(verdicts, cluster, "its certificate has expired");
       authority.member("third");
       verdicts.awaitHealthy(3);
@@ -103,7 +105,8 @@ final class OutagesIT {
       String anonymous = Diagnosis.noQuorumOrElection("http://127.0.0.1:" + port).text();
       String status = verdicts.awaitStatus(port, 2, authentication ? anonymous : lost);
       assertFalse(status.contains("remove") || status.contains("empty data"), status);
-      assertTrue(verdicts.http(port, "/health?explain=true", "").text("summary").contains("quorum"));
+      assertTrue(
+          verdicts.http(port, "/health?explain=true", "").text("summary").contains("quorum"));
       assertEquals(7, verdicts.run(port, "get", "k", "--command-timeout=1s").exitCode());
 
       // The remedies: start the missing member, and that with a lost disk on an empty directory.
@@ -228,13 +231,14 @@ final class OutagesIT {
       cluster.awaitServing();
       int port = cluster.clientPort("n1");
       String status = new Verdicts(port, false).awaitStatus(port, 0, "2 of 2 members up");
-      assertTrue(status.contains("Note: Member n2 is up, but does not answer this command"), status);
+      assertTrue(
+          status.contains("Note: Member n2 is up, but does not answer this command"), status);
     }
   }
 
   @Test
   void etcdGetsOnlyWhatTheEvidenceShows() throws Exception {
-    Installed.require("etcd");
+    Installed.require(Etcd.EXECUTABLE, "etcd-server");
     try (ServerProcesses cluster = ServerProcesses.plan(folder, ServerProcesses.THREE)) {
       for (String name : cluster.names()) {
         cluster.launch(
@@ -263,23 +267,23 @@ final class OutagesIT {
     int port = FreePorts.next();
     String url = "https://127.0.0.1:" + port;
     assertFailsAtOnce("the port is closed. Start", url, authority, client, more);
-    try (ServerProcess member =
-        ServerProcess.launch(
-            folder,
-            port,
-            Map.of(),
-            with(
-                "--listen-client-urls=" + url,
-                "--cert-file=" + server.certificate(),
-                "--key-file=" + server.key(),
-                "--trusted-ca-file=" + authority.certificate(),
-                "--client-cert-auth"))) {
+    String[] flags =
+        with(
+            "--listen-client-urls=" + url,
+            "--cert-file=" + server.certificate(),
+            "--key-file=" + server.key(),
+            "--trusted-ca-file=" + authority.certificate(),
+            "--client-cert-auth");
+    // A server starts with an expired certificate, and takes a valid one while it runs.
+    expired(authority, "server");
+    try (ServerProcess member = ServerProcess.launch(folder, port, Map.of(), flags)) {
       member.awaitServing();
-      assertFailsAtOnce("trusted authority. Give --cacert", url, other, client, more);
-      assertFailsAtOnce("Give --cert and --key", url, authority, other.client("guest"), more);
-      expired(authority, "server");
       member.awaitLine("for clients has expired");
       assertFailsAtOnce("has expired. Replace", url, authority, client, more);
+      authority.member("server");
+      member.awaitLine("files for TLS have changed");
+      assertFailsAtOnce("trusted authority. Give --cacert", url, other, client, more);
+      assertFailsAtOnce("Give --cert and --key", url, authority, other.client("guest"), more);
     }
   }
 
@@ -308,7 +312,9 @@ final class OutagesIT {
       int port = cluster.clientPort("n1");
       Verdicts verdicts = new Verdicts(port, false);
       String added =
-          verdicts.run(port, "member", "add", "n2", "--peer-urls=" + cluster.peerUrl("n2")).output();
+          verdicts
+              .run(port, "member", "add", "n2", "--peer-urls=" + cluster.peerUrl("n2"))
+              .output();
       assertTrue(added.contains("--peer-cert-file"), added);
       List<String> flags = new ArrayList<>(List.of(tls));
       added

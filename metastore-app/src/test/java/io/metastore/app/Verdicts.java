@@ -1,6 +1,5 @@
 package io.metastore.app;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -40,13 +39,15 @@ final class Verdicts {
             return Command.inThisJvm("auth", "enable", at, login.getFirst()).exitCode() == 0;
           });
       String user = "{\"name\":\"root\",\"password\":\"secret\"}";
-      token = Await.answer("a token", () -> http(port, "/v3/auth/authenticate", user).text("token"));
+      token =
+          Await.answer("a token", () -> http(port, "/v3/auth/authenticate", user).text("token"));
     }
   }
 
   /** Sends a POST, or a GET if the body is empty. */
   Document http(int to, String path, String body) {
-    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + to + path));
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + to + path));
     if (!token.isEmpty()) {
       request.header("Authorization", "Bearer " + token);
     }
@@ -54,7 +55,8 @@ final class Verdicts {
       request.POST(HttpRequest.BodyPublishers.ofString(body));
     }
     try (HttpClient client = HttpClient.newHttpClient()) {
-      return Document.parse(client.send(request.build(), HttpResponse.BodyHandlers.ofString()).body());
+      return Document.parse(
+          client.send(request.build(), HttpResponse.BodyHandlers.ofString()).body());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
@@ -73,7 +75,9 @@ final class Verdicts {
     return run;
   }
 
-  /** Waits until {@code status} at a member has an exit code and some words, and returns its text. */
+  /**
+   * Waits until {@code status} at a member has an exit code and some words, and returns its text.
+   */
   String awaitStatus(int to, int exitCode, String words) {
     Command[] last = new Command[1];
     try {
@@ -106,7 +110,8 @@ final class Verdicts {
 
   /** Waits until the console, {@code status} and a log have the same cause and remedy. */
   String awaitAgreement(int exitCode, String words, ServerProcesses cluster) {
-    String text = awaitConsole(port, List.of("healthy", "degraded", "critical").get(exitCode), words);
+    String text =
+        awaitConsole(port, List.of("healthy", "degraded", "critical").get(exitCode), words);
     String status = awaitStatus(port, exitCode, text);
     assertFalse(status.contains("remove"), status);
     awaitLog(cluster, text);

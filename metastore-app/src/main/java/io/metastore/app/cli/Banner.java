@@ -1,15 +1,15 @@
 package io.metastore.app.cli;
 
-import java.time.Duration;
-import io.metastore.raft.ProgramGate;
-import io.metastore.raft.Node;
-import io.metastore.protocol.Diagnosis;
 import io.metastore.api.AutoCluster;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.config.value.LogFormat;
 import io.metastore.app.version.Versions;
+import io.metastore.protocol.Diagnosis;
+import io.metastore.raft.Node;
+import io.metastore.raft.ProgramGate;
 import java.io.PrintStream;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.metastore.app.http;
 
-import io.metastore.protocol.Diagnosis;
 import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
@@ -10,6 +9,7 @@ import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.task.Failures;
 import io.metastore.core.task.ScopeTimer;
+import io.metastore.protocol.Diagnosis;
 import io.metastore.protocol.text.JsonText;
 import java.time.Duration;
 import java.util.ArrayList;

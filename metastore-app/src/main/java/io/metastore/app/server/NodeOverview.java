@@ -1,10 +1,5 @@
 package io.metastore.app.server;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import io.metastore.tools.health.ClusterFindings;
-import io.metastore.protocol.logging.LogLine;
-import io.metastore.protocol.Obstacle;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.account.TrafficReports;
@@ -19,12 +14,17 @@ import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.TrafficReport;
 import io.metastore.core.task.Failures;
+import io.metastore.protocol.Obstacle;
+import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.Node;
 import io.metastore.raft.StoreStatistics;
+import io.metastore.tools.health.ClusterFindings;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Figures of a node and of its peers, for the Overview service. Thread-safe.
@@ -101,7 +101,10 @@ record NodeOverview(Node node) implements OverviewSource {
             (report, failure) ->
                 failure == null
                     ? entry.setAnswers(true).setReport(report).build()
-                    : entry.setAnswers(isOfEarlierRelease(failure)).setObstacle(Obstacle.of(failure).name()).build());
+                    : entry
+                        .setAnswers(isOfEarlierRelease(failure))
+                        .setObstacle(Obstacle.of(failure).name())
+                        .build());
   }
 
   private CompletableFuture<MemberReport> report(long member, PeerRequest question) {
@@ -116,7 +119,11 @@ record NodeOverview(Node node) implements OverviewSource {
     var unused =
         node.cluster()
             .memberList(MemberListRequest.getDefaultInstance(), ANSWER_MAX)
-            .thenApply(list -> list.getMembersList().stream().filter(each -> !each.getMetastoreReplica()).toList())
+            .thenApply(
+                list ->
+                    list.getMembersList().stream()
+                        .filter(each -> !each.getMetastoreReplica())
+                        .toList())
             .thenCompose(members -> ask(members.size() > 1 ? members : List.of(), STATUS))
             .whenComplete(
                 (report, failure) -> {

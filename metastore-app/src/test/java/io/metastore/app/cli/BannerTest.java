@@ -14,7 +14,9 @@ final class BannerTest {
   private static String banner(Map<String, List<String>> flags) throws Exception {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     Banner.print(
-        ServerConfig.of(flags, Map.of()), false, new PrintStream(out, true, StandardCharsets.UTF_8));
+        ServerConfig.of(flags, Map.of()),
+        false,
+        new PrintStream(out, true, StandardCharsets.UTF_8));
     return out.toString(StandardCharsets.UTF_8);
   }
 

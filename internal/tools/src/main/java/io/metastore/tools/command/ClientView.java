@@ -249,7 +249,10 @@ record ClientView(
     List<String> notes = new ArrayList<>();
     members.forEach(
         (member, report) -> {
-          if (report instanceof StatusReport.Answered && !isEtcd() && !isReportedUp(member)) {
+          if (report instanceof StatusReport.Answered
+              && !isEtcd()
+              && !isReportedUp(member)
+              && !isCutOff(member)) {
             notes.add(
                 "The backups, disks and certificates of %s could not be checked."
                     .formatted(ClusterHealth.name(member)));

@@ -66,8 +66,9 @@ record EndpointProbe(
   }
 
   private static Diagnosis unreachable(URI url, StatusRuntimeException failure) {
-    return new Diagnosis(
-        url + ": " + RemoteMember.reason(failure.getStatus()),
-        Diagnosis.forCommand(Obstacle.of(failure)));
+    String reason = RemoteMember.reason(failure.getStatus());
+    // The client advises https:// itself if a server needs TLS. That also takes the server's CA.
+    Obstacle obstacle = reason.endsWith("https://") ? Obstacle.UNTRUSTED : Obstacle.of(failure);
+    return new Diagnosis(url + ": " + reason, Diagnosis.forCommand(obstacle));
   }
 }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.jspecify.annotations.Nullable;
 import io.metastore.api.ClusterMember;
 import io.metastore.api.Status;
 import io.metastore.api.StatusReport;
@@ -18,6 +17,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class ClusterHealthTest {
@@ -197,7 +197,6 @@ final class ClusterHealthTest {
         Level.DEGRADED,
         "archive",
         MemberReport.newBuilder().setArchive(MemberReport.Backup.newBuilder().setFailures(1)));
-    assertTrue(
-        judge(ALONE, null).row().json().contains("n1 could not be checked"));
+    assertTrue(judge(ALONE, null).row().json().contains("n1 could not be checked"));
   }
 }

@@ -1,6 +1,5 @@
 package io.metastore.app.cli;
 
-import io.metastore.tools.ExitCodes;
 import io.metastore.app.audit.AuditLine;
 import io.metastore.app.audit.AuditLog;
 import io.metastore.app.audit.AuditWriter;
@@ -19,6 +18,7 @@ import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.StartException;
 import io.metastore.tools.ArchivePoint;
+import io.metastore.tools.ExitCodes;
 import io.metastore.tools.operation.PipePath;
 import io.metastore.tools.terminal.StandardStreams;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;

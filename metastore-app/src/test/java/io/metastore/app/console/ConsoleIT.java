@@ -31,7 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Test of the console in Chromium. This class starts three members, and the scripts in {@code
- * src/test/console} use the console. {@code -Dmetastore.screenshots=FOLDER} saves each page.
+ * src/test/console} use the console. {@code -Dmetastore.screenshots=FOLDER} saves each page. Its
+ * {@code who-and-when-light.png} is the picture in the README.
  */
 @Tag("operations")
 final class ConsoleIT {

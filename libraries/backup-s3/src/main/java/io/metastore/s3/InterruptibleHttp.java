@@ -34,7 +34,8 @@ final class InterruptibleHttp implements SdkHttpClient {
           .build();
 
   private final ProxyVariables variables;
-  private final Map<URI, SdkHttpClient> throughProxy = new ConcurrentHashMap<>();
+  private final Map<ProxyVariables.WebProxy, SdkHttpClient> throughProxy =
+      new ConcurrentHashMap<>();
 
   InterruptibleHttp(Map<String, String> environment) {
     variables = new ProxyVariables(environment);

@@ -27,12 +27,11 @@ final class ProxyConnections extends Authenticator implements UrlConnectionFacto
   private final @Nullable String userInfo;
   private final SSLSocketFactory tls;
 
-  ProxyConnections(URI address) {
+  ProxyConnections(ProxyVariables.WebProxy address) {
     proxy =
         new Proxy(
-            Proxy.Type.HTTP,
-            InetSocketAddress.createUnresolved(address.getHost(), ProxyVariables.port(address)));
-    userInfo = address.getUserInfo();
+            Proxy.Type.HTTP, InetSocketAddress.createUnresolved(address.host(), address.port()));
+    userInfo = address.login();
     try {
       // As for the SDK's direct connections.
       SSLContext context = SSLContext.getInstance("TLS");

@@ -3,14 +3,17 @@ package io.metastore.s3;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.URI;
-import java.net.URISyntaxException;
+import java.net.URLDecoder;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The variables {@code HTTPS_PROXY}, {@code HTTP_PROXY} and {@code NO_PROXY}, as curl and Go
@@ -22,35 +25,57 @@ record ProxyVariables(Map<String, String> environment) {
   private static final Pattern IPV4 =
       Pattern.compile("((25[0-5]|(2[0-4]|1\\d|[1-9]?)\\d)(\\.(?!$)|$)){4}");
 
+  /** Unlike {@link URI}, it takes a host with an underscore, and a password as it was typed. */
+  private static final Pattern PROXY =
+      Pattern.compile(
+          "(?i)(?:http://|(?!.*://))(?:(?<login>\\S*)@)?"
+              + "(?<host>[\\w.-]+|\\[[\\p{XDigit}:.]+])(?::(?<port>\\d{1,5})?)?(?:/[^@\\s]*)?");
+
   /**
-   * Returns the proxy for a request, with a host and a port; empty for a direct connection.
+   * Address of a proxy.
+   *
+   * @param login user and password, with a colon between them
+   */
+  record WebProxy(String host, int port, @Nullable String login) {
+    /** The login is a secret. */
+    @Override
+    public String toString() {
+      return host + ":" + port;
+    }
+  }
+
+  /**
+   * Returns the proxy for a request; empty for a direct connection.
    *
    * @throws IllegalArgumentException if the variable is malformed. The message lacks its value,
    *     which may contain a password
    */
-  Optional<URI> proxyFor(URI request) {
+  Optional<WebProxy> proxyFor(URI request) {
     String variable = request.getScheme().toUpperCase(Locale.ROOT) + "_PROXY";
     String value = value(variable);
     if (value.isEmpty() || isExempt(request)) {
       return Optional.empty();
     }
-    URI proxy;
-    try {
-      proxy = new URI(value.contains("://") ? value : "http://" + value);
-    } catch (URISyntaxException e) {
-      proxy = URI.create("");
-    }
-    if (!"http".equalsIgnoreCase(proxy.getScheme())
-        || proxy.getHost() == null
-        || proxy.getPort() > 0xFFFF) {
+    Matcher parts = PROXY.matcher(value);
+    int port =
+        !parts.matches() ? -1 : Integer.parseInt(Objects.toString(parts.group("port"), "80"));
+    if (port < 0 || port > 0xFFFF) {
       throw new IllegalArgumentException(
           variable + " must have the form http://host:port or http://user:password@host:port");
     }
-    return Optional.of(proxy);
+    String login = parts.group("login");
+    return Optional.of(
+        new WebProxy(parts.group("host"), port, login == null ? null : decoded(login)));
+  }
+
+  /** A plus sign, and a percent sign that begins no escape, stand for themselves. */
+  private static String decoded(String login) {
+    String escaped = login.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B");
+    return URLDecoder.decode(escaped, StandardCharsets.UTF_8);
   }
 
   /** Returns the port of an address, or the default of its scheme. */
-  static int port(URI address) {
+  private static int port(URI address) {
     if (address.getPort() >= 0) {
       return address.getPort();
     }

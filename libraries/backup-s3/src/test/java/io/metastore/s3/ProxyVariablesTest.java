@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.URI;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,7 +17,7 @@ final class ProxyVariablesTest {
   private static String route(String request, Map<String, String> environment) {
     return new ProxyVariables(environment)
         .proxyFor(URI.create(request))
-        .map(proxy -> proxy.getHost() + ":" + ProxyVariables.port(proxy))
+        .map(ProxyVariables.WebProxy::toString)
         .orElse("direct");
   }
 
@@ -66,6 +67,22 @@ final class ProxyVariablesTest {
     assertEquals(
         direct ? "direct" : "p:1",
         route("https://" + host, Map.of("HTTPS_PROXY", "p:1", "NO_PROXY", noProxy)));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "http://web_proxy:3128/; web_proxy; 3128;",
+        "HTTP://[2001:db8::1]:8; [2001:db8::1]; 8;",
+        "http://CORP\\ann:a^b|c+100%@p:1; p; 1; CORP\\ann:a^b|c+100%",
+        "ann@corp.test:p@ss#@p; p; 80; ann@corp.test:p@ss#",
+        "http://ann:p%40ss%C3%B6@p:1; p; 1; ann:p@ssö"
+      })
+  void aProxyIsReadAsPeopleWriteIt(String value, String host, int port, String login) {
+    assertEquals(
+        Optional.of(new ProxyVariables.WebProxy(host, port, login)),
+        new ProxyVariables(Map.of("HTTP_PROXY", value)).proxyFor(URI.create("http://s3.test")));
   }
 
   @ParameterizedTest

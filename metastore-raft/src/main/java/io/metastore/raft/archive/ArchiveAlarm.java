@@ -62,13 +62,9 @@ final class ArchiveAlarm {
   }
 
   void failed(Work work, IOException cause) {
-    String reason = FileErrors.describe(cause);
-    if (addReason(work, reason)) {
-      LogLine.warn(LOG)
-          .asEvent()
-          .addKeyValue("name", name)
-          .addKeyValue("part", work)
-          .addKeyValue("because", reason)
+    if (addReason(work, FileErrors.describe(cause))) {
+      LogLine line = LogLine.warn(LOG).asEvent().addKeyValue("name", name);
+      FailureField.add(line.addKeyValue("part", work), cause)
           .log(
               switch (work) {
                 case HISTORY ->

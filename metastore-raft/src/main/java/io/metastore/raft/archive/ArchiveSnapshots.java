@@ -1,11 +1,14 @@
 package io.metastore.raft.archive;
 
 import io.metastore.api.backup.BackupPlan;
+import io.metastore.api.backup.ColdFileException;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveSeries;
+import io.metastore.backup.archive.SeriesFiles;
 import io.metastore.backup.archive.SeriesRetention;
 import io.metastore.backup.archive.SeriesSnapshots;
 import io.metastore.backup.archive.SeriesSummary;
+import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.file.CheckpointBackup;
 import io.metastore.backup.location.Location;
 import io.metastore.core.backup.store.StoreCheckpoints;
@@ -14,8 +17,10 @@ import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.protocol.logging.LogLine;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -189,6 +194,33 @@ final class ArchiveSnapshots implements SnapshotLayout {
     long stalledMillis = Math.clamp(ageMillis, 0, alarm.failingFor().toMillis());
     int unused =
         SeriesRetention.removeOld(archive, one, plan.retention().minusMillis(stalledMillis));
+    requireNoColdBase(one, plan.retention());
+  }
+
+  /**
+   * Throws if the oldest snapshot stays only because the next one is in cold storage. The retention
+   * passes over a snapshot that it cannot read, and later ones turn cold before they are old.
+   */
+  static void requireNoColdBase(ArchiveSeries one, Duration retention) throws IOException {
+    SeriesFiles files = one.files();
+    List<Instant> written =
+        files.snapshots().stream()
+            .map(file -> Objects.requireNonNull(files.entries().get(file.path().name())).modified())
+            .toList();
+    if (written.size() < 3
+        || Duration.between(written.get(1), written.get(written.size() - 2)).compareTo(retention)
+            <= 0) {
+      return;
+    }
+    try {
+      var unused = BackupFile.open(files.snapshots().get(1).path());
+    } catch (ColdFileException e) {
+      throw new BackupException(
+          e.getMessage() + "; older files stay until then, so end the rule that moves files there",
+          e);
+    } catch (BackupException | NoSuchFileException e) {
+      LOG.debug("a damaged snapshot goes when the next one is old", e);
+    }
   }
 
   @Override

@@ -163,6 +163,7 @@ public final class SnapshotFiles implements SnapshotLayout {
       long revision = member.revision().getAsLong();
       folder.keep(plan.kept(), revision, now);
       folder.removeDeparted(member.departed(), plan, revision, now);
+      folder.requireOldOnesReadable(plan.kept());
       if (removalFailed && !saveFailed) {
         metrics.newestSnapshot(newestBytes, newestMillis);
       }
@@ -192,11 +193,7 @@ public final class SnapshotFiles implements SnapshotLayout {
     String reason = FileErrors.describe(cause);
     saveFailed = true;
     metrics.snapshotFailed(reason);
-    LogLine.warn(LOG)
-        .asEvent()
-        .addKeyValue("directory", folder.directory())
-        .addKeyValue("because", reason)
-        .addKeyValue("next-try", nextTry)
-        .log("no snapshot saved");
+    LogLine line = LogLine.warn(LOG).asEvent().addKeyValue("directory", folder.directory());
+    FailureField.add(line, cause).addKeyValue("next-try", nextTry).log("no snapshot saved");
   }
 }

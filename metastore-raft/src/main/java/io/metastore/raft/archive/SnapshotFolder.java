@@ -2,6 +2,7 @@ package io.metastore.raft.archive;
 
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.backup.BackupTarget;
+import io.metastore.backup.BackupException;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.location.Location;
 import io.metastore.core.message.BackupHeader;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -130,6 +132,26 @@ record SnapshotFolder(Location directory, String member, Predicate<BackupHeader>
             .toList();
     for (Complete old : all.subList(0, Math.max(0, all.size() - count))) {
       old.saved().file().delete();
+    }
+  }
+
+  /**
+   * Throws if a file beyond the newest ones cannot be read, as in cold storage. Such files are
+   * never removed, so they would pile up unnoticed. A damaged file is only logged.
+   *
+   * @param count number of snapshots that remain
+   */
+  void requireOldOnesReadable(int count) throws IOException {
+    Comparator<Saved> newestFirst = Comparator.comparing(Saved::time).reversed();
+    for (Saved old : files(ENDING).stream().sorted(newestFirst).skip(count).toList()) {
+      try {
+        var unused = BackupFile.open(old.file());
+      } catch (BackupException | NoSuchFileException e) {
+        LOG.debug("an old snapshot is damaged, or has just gone", e);
+      } catch (IOException e) {
+        throw new IOException(
+            FileErrors.describe(e) + "; make that snapshot readable, or move it away", e);
+      }
     }
   }
 

@@ -54,7 +54,11 @@ public record Logins(AuthStore auth, Tokens tokens, Passwords passwords, LoginLi
    */
   public CompletableFuture<Identity> verify(
       String name, String password, InetAddress client, Runnable requireWanted) {
-    return check(begin(name, password, client, requireWanted), hashOf(auth.state(), name))
+    AuthState state = auth.state();
+    // The error that etcd's login has for a user without a password would be HTTP's status 500.
+    boolean hasNone = state.user(name).filter(one -> one.getOptions().getNoPassword()).isPresent();
+    byte[] hash = hasNone ? new byte[0] : hashOf(state, name);
+    return check(begin(name, password, client, requireWanted), hash)
         .thenApply(
             right -> {
               if (!right) {

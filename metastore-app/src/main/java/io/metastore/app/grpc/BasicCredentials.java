@@ -25,7 +25,7 @@ final class BasicCredentials {
 
   /** Checks the password in such a header, within the limits of failed logins. */
   static CompletableFuture<Identity> identify(String header, Logins logins, CallMeter call) {
-    String[] parts = decode(header.substring(SCHEME.length()).strip()).split(":", 2);
+    String[] parts = split(header);
     if (parts.length < 2) {
       throw MetastoreException.of(ErrorCode.INVALID_AUTH_TOKEN);
     }
@@ -38,11 +38,18 @@ final class BasicCredentials {
     return logins.verify(parts[0], parts[1], AuthService.client(call), requireWanted);
   }
 
-  private static String decode(String encoded) {
+  /** Returns the name in such a header, which proves nothing. */
+  static String claimedUser(String header) {
+    return split(header)[0];
+  }
+
+  /** Returns the name and the password; only one element if the header is malformed. */
+  private static String[] split(String header) {
     try {
-      return new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
+      byte[] pair = Base64.getDecoder().decode(header.substring(SCHEME.length()).strip());
+      return new String(pair, StandardCharsets.UTF_8).split(":", 2);
     } catch (IllegalArgumentException e) {
-      throw MetastoreException.of(ErrorCode.INVALID_AUTH_TOKEN);
+      return new String[] {""};
     }
   }
 }

@@ -34,6 +34,7 @@ final class CallAudit {
   private final ServerCall<?, ?> call;
   private final Message request;
   private final AuditedRequest.@Nullable Restore restore;
+  private final @Nullable String claimed; // the name that came with a password
   private volatile String user; // that of the certificate, until the caller is identified
 
   CallAudit(Callers callers, ServerCall<?, ?> call, Metadata headers, Message request) {
@@ -41,6 +42,7 @@ final class CallAudit {
     this.call = call;
     this.request = request;
     restore = restore(call, headers);
+    claimed = callers.claimedUser(headers);
     user = Objects.toString(call.getAttributes().get(CertificateUser.KEY), "");
   }
 
@@ -114,6 +116,8 @@ final class CallAudit {
     if (request instanceof AuthenticateRequest login) {
       // An unknown name is often a password in the wrong field.
       user = outcome == Outcome.OK || callers.isUser(login.getName()) ? login.getName() : "";
+    } else if (claimed != null && outcome == Outcome.DENIED) {
+      user = callers.isUser(claimed) ? claimed : "";
     }
     String address =
         call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress at

@@ -127,6 +127,14 @@ record Callers(
     return Account.of(call.getAttributes(), headers, token(headers));
   }
 
+  /** Returns the name that a call has sent with a password; null if it has sent none. */
+  @Nullable String claimedUser(Metadata headers) {
+    String token = passwords == null ? null : token(headers);
+    return token != null && BasicCredentials.areIn(token)
+        ? BasicCredentials.claimedUser(token)
+        : null;
+  }
+
   private static @Nullable String token(Metadata headers) {
     String token = headers.get(TOKEN);
     return token == null ? headers.get(AUTHORIZATION) : token;

@@ -31,6 +31,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,6 +124,7 @@ final class AuditLogTest {
     post("auth/user/add", "{'name':'eve','password':'secret'}");
     post("auth/user/grant", "{'user':'root','role':'root'}");
     post("auth/user/add", "{'name':'a\\nb','password':'other'}");
+    post("auth/user/add", "{'name':'bot','options':{'no_password':true}}");
     post("auth/enable", "{}");
     post("auth/authenticate", "{'name':'root:secret'}");
     post("auth/authenticate", "{'name':'a\\nb','password':'secret'}");
@@ -141,6 +143,10 @@ final class AuditLogTest {
     post("kv/compaction", "{'revision':2}", root);
     post("cluster/member/update", "{'ID':17,'peerURLs':['http://a:secret@127.0.0.1:1']}", root);
     server.send("GET", "/kv/w?watch", eve);
+    for (String login : List.of("eve:quiet", "secret:quiet", "bot:")) {
+      String encoded = Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
+      server.send("GET", "/events", "authorization", "Basic " + encoded);
+    }
 
     awaitLine("'RoleGrantPermission','key':'a','outcome':'ok','role':'root','permission':'READ'");
     awaitLine("'UserAdd'", "'name':'eve'");
@@ -152,6 +158,9 @@ final class AuditLogTest {
       awaitLine("'user':'eve'", refused.replace(" ", "','key':'") + "','outcome':'denied'");
     }
     awaitLine("'Range','key':'r'", "invalid auth token");
+    awaitLine("'user':'eve'", "'Cluster'", "'denied'");
+    awaitLine("'user':'bot'", "'Cluster'", "invalid user ID or password");
+    awaitLine("'user':''", "'Cluster'", "'denied'");
     awaitLine("'LeaseKeepAlive'", "'denied','lease':'ff'");
     awaitLine("'root'", "'Snapshot'", "'ok'");
     awaitLine("'root'", "'Compact'", "'ok','revision':2");

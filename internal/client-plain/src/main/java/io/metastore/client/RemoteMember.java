@@ -17,9 +17,12 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.protocol.Call;
+import io.metastore.protocol.Obstacle;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -79,9 +82,31 @@ public final class RemoteMember implements AutoCloseable {
     }
   }
 
+  /** Makes a member without a leader refuse all further calls at once, before it checks a token. */
+  public void requireLeader() {
+    login.put(CallHeaders.HAS_LEADER, "true");
+  }
+
   /** Sets the token of further calls. */
   void useToken(String token) {
     CallHeaders.putToken(login, token);
+  }
+
+  /**
+   * Makes further calls carry the user's password in place of a token, which needs no quorum. Only
+   * MetaStore's reports about the cluster take it. Logs in if the user's name has a colon, which
+   * that header cannot express.
+   *
+   * @throws StatusRuntimeException if that login fails
+   */
+  public void sendPassword() {
+    var user = options.user().orElse(null);
+    if (user == null || user.name().contains(":")) {
+      logIn();
+    } else {
+      byte[] pair = (user.name() + ":" + user.password()).getBytes(StandardCharsets.UTF_8);
+      login.put(CallHeaders.AUTHORIZATION, "Basic " + Base64.getEncoder().encodeToString(pair));
+    }
   }
 
   /**
@@ -137,11 +162,14 @@ public final class RemoteMember implements AutoCloseable {
   /** Returns the reason of a failure in one line, that of the connection if there was none. */
   public static String reason(Status status) {
     Throwable cause = status.getCause();
+    if (cause != null && Obstacle.of(cause).isDefinite()) {
+      return Obstacle.describe(cause);
+    }
     while (cause != null && cause.getCause() != null) {
       cause = cause.getCause();
     }
     return cause == null || cause.getMessage() == null
-        ? status.getCode() + " " + status.getDescription()
+        ? StatusErrors.message(status)
         : cause.getMessage();
   }
 

@@ -11,6 +11,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
+import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,17 @@ final class StatusErrorsTest {
     assertEquals(
         "no connection to a server in time: no address for db:1",
         StatusErrors.of(Status.DEADLINE_EXCEEDED.withDescription(grpc), false).getMessage());
+  }
+
+  @Test
+  void messagesHaveNoInternalsOfGrpc() {
+    String grpc = "CallOptions deadline exceeded after 6.9s. Name resolution delay 0.0 seconds.";
+    assertEquals(
+        "no answer in time", StatusErrors.message(Status.DEADLINE_EXCEEDED.withDescription(grpc)));
+    assertEquals(
+        "connection lost: Connection reset",
+        StatusErrors.message(
+            Status.UNAVAILABLE.withCause(new IOException(new IOException("Connection reset")))));
   }
 
   @Test

@@ -14,12 +14,17 @@ import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.TrafficReport;
 import io.metastore.core.task.Failures;
+import io.metastore.protocol.Obstacle;
+import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.Node;
 import io.metastore.raft.StoreStatistics;
+import io.metastore.tools.health.ClusterFindings;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Figures of a node and of its peers, for the Overview service. Thread-safe.
@@ -27,6 +32,8 @@ import java.util.function.Predicate;
  * @param node the member that asks the others
  */
 record NodeOverview(Node node) implements OverviewSource {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeOverview.class);
+
   /** Time after which a member counts as silent. */
   private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
 
@@ -56,6 +63,11 @@ record NodeOverview(Node node) implements OverviewSource {
   /** Returns the report of some members. The other members are not asked. */
   CompletableFuture<ClusterReport> cluster(Duration timeout, Predicate<Member> wanted) {
     return collect(STATUS, timeout, wanted);
+  }
+
+  @Override
+  public CompletableFuture<ClusterReport> events(int count, Duration timeout) {
+    return collect(STATUS.toBuilder().setEventsMax(count).build(), timeout, member -> true);
   }
 
   @Override
@@ -94,7 +106,10 @@ record NodeOverview(Node node) implements OverviewSource {
             (report, failure) ->
                 failure == null
                     ? entry.setAnswers(true).setReport(report).build()
-                    : entry.setAnswers(isOfEarlierRelease(failure)).build());
+                    : entry
+                        .setAnswers(isOfEarlierRelease(failure))
+                        .setObstacle(Obstacle.of(failure).name())
+                        .build());
   }
 
   private CompletableFuture<MemberReport> report(long member, PeerRequest question) {
@@ -102,6 +117,30 @@ record NodeOverview(Node node) implements OverviewSource {
         ? node.report().answer(question)
         : node.ask(member, question.toBuilder(), Duration.ofMillis(question.getTimeoutMillis()))
             .thenApply(PeerResponse::getReport);
+  }
+
+  /** Logs the members' releases if they differ. An upgrade restarts each member, so each logs. */
+  void logMixedReleases(String name) {
+    var unused =
+        node.cluster()
+            .memberList(MemberListRequest.getDefaultInstance(), ANSWER_MAX)
+            .thenApply(
+                list ->
+                    list.getMembersList().stream()
+                        .filter(each -> !each.getMetastoreReplica())
+                        .toList())
+            .thenCompose(members -> ask(members.size() > 1 ? members : List.of(), STATUS))
+            .whenComplete(
+                (report, failure) -> {
+                  if (failure != null) {
+                    LOG.debug("the releases of the members are unknown", failure);
+                    return;
+                  }
+                  new ClusterFindings(report)
+                      .mixedVersions()
+                      .ifPresent(
+                          mixed -> LogLine.info(LOG).addKeyValue("name", name).log(mixed.text()));
+                });
   }
 
   private static boolean isOfEarlierRelease(Throwable failure) {

@@ -13,9 +13,11 @@ import { LeasesPage } from './pages/leases.js';
 import { LocksPage } from './pages/locks.js';
 import { LoginPage } from './pages/login.js';
 import { TopPage } from './pages/top.js';
+import { Drafts } from './parts/drafts.js';
 import { Icon } from './parts/icon.js';
 import { Empty, Failure } from './parts/states.js';
 import { Name } from './parts/text.js';
+import { Verdict } from './parts/verdict.js';
 
 /** @import {View} from './core/preact.js' */
 /** @import {Session} from './core/session.js' */
@@ -59,9 +61,7 @@ function Header({ session, page, live }) {
       <a class="brand" href=${link('keys')}><img src="logo.svg" alt="" />MetaStore</a>
       <nav aria-label="Pages">${PAGES.map(item)}</nav>
       <div class="account">
-        <span class="state ${live ? 'healthy' : 'critical'}">
-          ${live ? `Revision ${session.revision}` : 'Not connected'}
-        </span>
+        <${Verdict} revision=${session.revision} live=${live} />
         ${session.user && html`<span class="badge"><${Name} of=${fromText(session.user)} /></span>`}
         ${hasToken()
           ? html`<button class="quiet" onClick=${signOut}>Sign out</button>`
@@ -128,6 +128,7 @@ function Console() {
         <${Header} session=${session} page=${page} live=${!error} />
         <main tabindex="-1">
           ${!refused && html`<${Failure} error=${error} />`}
+          <${Drafts} page=${page} place=${place} />
           <${Page} place=${place} />
           <div role="status">
             ${report.message &&

@@ -62,12 +62,9 @@ final class ArchiveAlarm {
   }
 
   void failed(Work work, IOException cause) {
-    String reason = FileErrors.describe(cause);
-    if (addReason(work, reason)) {
-      LogLine.warn(LOG)
-          .addKeyValue("name", name)
-          .addKeyValue("part", work)
-          .addKeyValue("because", reason)
+    if (addReason(work, FileErrors.describe(cause))) {
+      LogLine line = LogLine.warn(LOG).asEvent().addKeyValue("name", name);
+      FailureField.add(line.addKeyValue("part", work), cause)
           .log(
               switch (work) {
                 case HISTORY ->
@@ -102,6 +99,7 @@ final class ArchiveAlarm {
   void succeeded(Work work) {
     if (endOutage(work)) {
       LogLine.info(LOG)
+          .asEvent()
           .addKeyValue("name", name)
           .addKeyValue("part", work)
           .log(

@@ -80,6 +80,7 @@ public final class SnapshotFiles implements SnapshotLayout {
             .noneMatch(one -> one.getClusterId() == snapshot.getClusterId())) {
       strangerReported = true;
       LogLine.warn(LOG)
+          .asEvent()
           .addKeyValue("directory", folder.directory())
           .addKeyValue("revision", snapshot.getRevision())
           .log("there are snapshots of another history, which may be lost data; they are kept");
@@ -162,6 +163,7 @@ public final class SnapshotFiles implements SnapshotLayout {
       long revision = member.revision().getAsLong();
       folder.keep(plan.kept(), revision, now);
       folder.removeDeparted(member.departed(), plan, revision, now);
+      folder.requireOldOnesReadable(plan.kept());
       if (removalFailed && !saveFailed) {
         metrics.newestSnapshot(newestBytes, newestMillis);
       }
@@ -172,6 +174,7 @@ public final class SnapshotFiles implements SnapshotLayout {
         removalFailed = true;
         metrics.snapshotFailed("old snapshots not deleted: " + FileErrors.describe(e));
         LogLine.warn(LOG)
+            .asEvent()
             .addKeyValue("directory", folder.directory())
             .addKeyValue("because", FileErrors.describe(e))
             .log("old snapshots not deleted; it is tried again");
@@ -190,10 +193,7 @@ public final class SnapshotFiles implements SnapshotLayout {
     String reason = FileErrors.describe(cause);
     saveFailed = true;
     metrics.snapshotFailed(reason);
-    LogLine.warn(LOG)
-        .addKeyValue("directory", folder.directory())
-        .addKeyValue("because", reason)
-        .addKeyValue("next-try", nextTry)
-        .log("no snapshot saved");
+    LogLine line = LogLine.warn(LOG).asEvent().addKeyValue("directory", folder.directory());
+    FailureField.add(line, cause).addKeyValue("next-try", nextTry).log("no snapshot saved");
   }
 }

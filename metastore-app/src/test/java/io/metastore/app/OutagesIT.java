@@ -212,7 +212,8 @@ final class OutagesIT {
       cluster.launch("n1", SMALL).awaitServing();
       Verdicts verdicts = new Verdicts(cluster.clientPort("n1"), authentication);
 
-      String mixed = verdicts.awaitAgreement(0, Releases.PREVIOUS + " on n2", cluster);
+      String mixed =
+          verdicts.awaitAgreement(0, "different versions: " + Releases.PREVIOUS, cluster);
       verdicts.awaitStatus(cluster.clientPort("n2"), 0, mixed);
 
       cluster.stop("n2");

@@ -1,10 +1,5 @@
 package io.metastore.raft.peer;
 
-import java.util.function.LongSupplier;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.EnumSet;
-import java.util.HashSet;
-import java.util.Set;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
@@ -15,11 +10,16 @@ import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.MemberIds;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

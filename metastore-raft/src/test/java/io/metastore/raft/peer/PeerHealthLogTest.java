@@ -2,20 +2,21 @@ package io.metastore.raft.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.peer.PeerHealthLog.Observation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Log lines about the health of the other members, one for each change. */
 class PeerHealthLogTest {
   private final List<Long> lost = new ArrayList<>();
   private final AtomicInteger missed = new AtomicInteger();
-  private final PeerHealthLog log = new PeerHealthLog("n1", Duration.ofSeconds(2), lost::add, missed::incrementAndGet);
+  private final PeerHealthLog log =
+      new PeerHealthLog("n1", Duration.ofSeconds(2), lost::add, missed::incrementAndGet);
 
   @Test
   void aLostLeaderIsLoggedOnce() {
@@ -50,9 +51,7 @@ class PeerHealthLogTest {
   void theBeginningAndTheEndOfAMembersSilenceAreReported() {
     String keys = " name=n1 member=" + MemberIds.hex(8);
     assertEquals(List.of(), log.changes(new Observation(7, Map.of(8L, 2000L, 9L, 10L))));
-    assertEquals(
-        List.of(),
-        log.changes(new Observation(7, Map.of(8L, 2100L, 9L, 20L))));
+    assertEquals(List.of(), log.changes(new Observation(7, Map.of(8L, 2100L, 9L, 20L))));
     assertEquals(List.of(), log.changes(new Observation(7, Map.of(8L, 2600L))));
     assertEquals(
         List.of("member answers again" + keys), log.changes(new Observation(7, Map.of(8L, 3L))));
@@ -64,9 +63,7 @@ class PeerHealthLogTest {
     assertEquals(List.of(), log.changes(new Observation(7, Map.of(8L, 2200L, 9L, 4000L))));
     assertEquals(List.of(), log.changes(new Observation(7, Map.of(8L, 10L, 9L, 4000L))));
     assertEquals(List.of(), lost);
-    assertEquals(
-        List.of(),
-        log.changes(new Observation(7, Map.of(8L, 510L, 9L, 4001L))));
+    assertEquals(List.of(), log.changes(new Observation(7, Map.of(8L, 510L, 9L, 4001L))));
     assertEquals(List.of(9L), lost);
   }
 

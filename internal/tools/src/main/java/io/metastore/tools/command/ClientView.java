@@ -227,7 +227,14 @@ record ClientView(
               && !member.clientUrls().isEmpty()) {
             Obstacle obstacle = Obstacle.of(e);
             boolean named = member.clientUrls().stream().anyMatch(endpoints::contains);
-            if (serious == (!member.replica() && (named || obstacle.isOfTls()))) {
+            if (isUnready(member)) {
+              if (serious) {
+                texts.add(
+                    "Member %s is not ready for clients. It may be starting, stopping or catching up."
+                            .formatted(ClusterHealth.name(member))
+                        + " If this lasts, check its log.");
+              }
+            } else if (serious == (!member.replica() && (named || obstacle.isOfTls()))) {
               texts.add(
                   "Member %s is up, but does not answer this command at %s (%s). %s"
                       .formatted(
@@ -242,6 +249,12 @@ record ClientView(
           }
         });
     return texts.stream().sorted().toList();
+  }
+
+  /** A voter that restarts answers its peers first. A script must not stop the next one yet. */
+  private boolean isUnready(ClusterMember member) {
+    Entry entry = entry(member);
+    return !member.learner() && entry.hasReport() && !entry.getReport().hasClients();
   }
 
   /** Returns notes on what the verdict leaves out. */

@@ -163,6 +163,13 @@ final class ClusterHealthTest {
       overview.addMembersBuilder().setAnswers(true).getMemberBuilder().setID(id);
     }
     assertEquals(Level.HEALTHY, judge(members, overview.build()).level());
+
+    MemberReport.Builder restarting = overview.getMembersBuilder(2).getReportBuilder();
+    restarting.getStatusBuilder().setLeader(1);
+    String json = judge(members, overview.build()).row().json();
+    assertTrue(json.contains("\"problems\":[\"Member n3 is not ready for clients"), json);
+    restarting.setClients(MemberReport.Clients.getDefaultInstance());
+    assertEquals(Level.HEALTHY, judge(members, overview.build()).level());
   }
 
   @Test

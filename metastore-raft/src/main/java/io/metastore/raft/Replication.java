@@ -169,7 +169,8 @@ final class Replication {
             directory.path(),
             new RatisLogReader(ratis),
             views,
-            () -> log.status().isLeader()),
+            () -> log.status().isLeader(),
+            () -> log.status().hasLeader()),
         clock,
         options.metrics());
   }

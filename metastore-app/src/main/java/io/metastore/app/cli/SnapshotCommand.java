@@ -1,12 +1,18 @@
 package io.metastore.app.cli;
 
+import io.metastore.backup.archive.ArchiveChoice;
+import io.metastore.backup.location.Location;
+import io.metastore.tools.ArchivePoint;
 import io.metastore.tools.operation.SnapshotVerifyCommand;
 import io.metastore.tools.terminal.StandardStreams;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Command {@code metastore snapshot}, which has a subcommand for each use of snapshot files. */
@@ -35,9 +41,23 @@ final class SnapshotCommand implements Runnable {
         .addSubcommand(new SnapshotVerifyCommand(out, streams));
   }
 
+  @Command(
+      mixinStandardHelpOptions = true,
+      description = "Make a series the main line of an archive, which restores follow.")
+  void promote(
+      @Parameters(paramLabel = "<archive>", description = "Directory or s3://bucket/prefix.")
+          String archive,
+      @Parameters(paramLabel = "<series>", description = "Series, as `verify` prints it.")
+          String series)
+      throws IOException {
+    Location at = ArchivePoint.remote(spec, archive).orElseGet(() -> Location.of(Path.of(archive)));
+    String chosen = ArchiveChoice.in(at).promote(series).text();
+    spec.commandLine().getOut().println("Main line: " + chosen);
+  }
+
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "say what to do: save, status, restore or verify");
+        spec.commandLine(), "say what to do: promote, save, status, restore or verify");
   }
 }

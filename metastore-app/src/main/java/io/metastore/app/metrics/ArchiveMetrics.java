@@ -21,7 +21,7 @@ final class ArchiveMetrics {
     failing =
         metrics.gauge(
             "metastore_archive_failing",
-            "1 if this member cannot write to the archive, or finds another cluster in the way.");
+            "1 if this member cannot write to the archive, or if a restore would not choose its cluster.");
     damaged =
         metrics.counter(
             "metastore_archive_damaged_files_total",

@@ -22,6 +22,7 @@ import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
 import io.metastore.core.message.Descent;
 import io.metastore.core.message.KeyValue;
+import io.metastore.core.message.LineDecision;
 import io.metastore.core.message.LogPosition;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
@@ -305,7 +306,13 @@ final class SnapshotCommandTest {
             .build();
     try (SeriesWriter writer =
         SeriesWriter.begin(
-            Location.of(archive), 1, Descent.getDefaultInstance(), 1, start, archive)) {
+            Location.of(archive),
+            1,
+            Descent.getDefaultInstance(),
+            1,
+            start,
+            archive,
+            LineDecision.getDefaultInstance())) {
       return archive.resolve(writer.series().name());
     }
   }

@@ -66,7 +66,7 @@ final class ArchiveAlarm {
           .addKeyValue("because", reason)
           .log(
               work == Work.HISTORY
-                  ? "a restore from the archive may not bring back this cluster; give each cluster an archive of its own"
+                  ? "a restore from the archive may not bring back this cluster"
                   : "archive cannot be written; clients are served, and it is tried again");
     }
   }

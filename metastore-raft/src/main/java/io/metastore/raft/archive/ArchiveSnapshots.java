@@ -149,9 +149,11 @@ final class ArchiveSnapshots implements SnapshotLayout {
   public void removeOld(Instant now) {
     try {
       long id = member.descent().getId();
-      for (SeriesSummary one : SeriesSummary.readable(archive).reversed()) {
+      boolean isMain = series == null || !series.decision().getSide();
+      for (SeriesSummary one : SeriesSummary.in(archive, true).reversed()) {
         if (one.series().equals(series)
-            || (one.isOf(member.clusterId(), id)
+            || (isMain
+                && one.isOf(member.clusterId(), id)
                 && one.revision() <= member.views().state().revision())) {
           shorten(one.series(), now);
         }

@@ -1,7 +1,9 @@
 package io.metastore.raft.archive;
 
 import io.metastore.api.backup.BackupPlan;
+import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveSeries;
+import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.archive.SeriesWriter;
 import io.metastore.backup.location.Location;
 import io.metastore.core.apply.PublishedViews;
@@ -10,6 +12,7 @@ import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.message.ArchivedEntry;
 import io.metastore.core.message.Descent;
+import io.metastore.core.message.LineDecision;
 import io.metastore.core.message.LogPosition;
 import io.metastore.core.message.Member;
 import io.metastore.core.mvcc.StoreState;
@@ -22,6 +25,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -88,6 +92,7 @@ public final class Archiver {
    * @param temporary folder for temporary files, on the member's own disk
    * @param log the member's log
    * @param leads returns true if the member is the leader
+   * @param hasLeader returns true if the member knows a leader
    */
   public record Source(
       String name,
@@ -96,7 +101,8 @@ public final class Archiver {
       Path temporary,
       LogReader log,
       PublishedViews views,
-      BooleanSupplier leads) {
+      BooleanSupplier leads,
+      BooleanSupplier hasLeader) {
     public Source {
       log = new ReadableLog(log);
     }
@@ -120,6 +126,7 @@ public final class Archiver {
   private final NodeMetrics metrics;
   private final ArchiveAlarm alarm;
   private final Location archive;
+  private final Duration silence;
   private final Semaphore wake = new Semaphore(0);
   // The task that copies the log has the permit while it runs.
   private final Semaphore running = new Semaphore(1);
@@ -143,6 +150,9 @@ public final class Archiver {
   private boolean isAwaitingEntry;
   private int looksWithoutEntry;
   private int looksAtGap;
+  // True if a copy of the cluster has gone on with the series that this member was writing.
+  private boolean displaced;
+  private int attemptsToBegin;
   // The members at the last look; null if this member did not lead then.
   private @Nullable List<Member> ledMembers;
   private long partBytes;
@@ -160,11 +170,12 @@ public final class Archiver {
     this.clock = clock;
     this.metrics = metrics;
     alarm = new ArchiveAlarm(member.name(), metrics);
-    others = new OtherWriters(archive, member, alarm);
+    silence = plan.logInterval().multipliedBy(PATIENCE);
+    others = new OtherWriters(archive, member, alarm, silence);
 
     // The first look is due at once.
     partNanos = System.nanoTime() - plan.logInterval().toNanos();
-    standIn = new StandIn(plan.logInterval().multipliedBy(PATIENCE), System.nanoTime());
+    standIn = new StandIn(silence, System.nanoTime());
   }
 
   /** Starts the threads. */
@@ -208,7 +219,7 @@ public final class Archiver {
   /** Raises the alarm if a call of the file system does not return, as with a lost mount. */
   private void alarmIfStuck() {
     Long since = lookSince;
-    if (since != null && System.nanoTime() - since > PATIENCE * plan.logInterval().toNanos()) {
+    if (since != null && System.nanoTime() - since > silence.toNanos()) {
       alarm.failed(ArchiveAlarm.Work.LOG, new IOException(archive + " does not answer"));
     }
   }
@@ -290,7 +301,9 @@ public final class Archiver {
       giveUpPart();
       return;
     }
-    if (due || partBytes >= PART_BYTES_MAX) {
+    // A cluster without a leader falls silent, so that a recovered one can take its place.
+    boolean hasNews = member.hasLeader().getAsBoolean() || partBytes > 0;
+    if ((due && hasNews) || partBytes >= PART_BYTES_MAX) {
       finishPart(open);
       written = closing ? null : open.series();
       if (!closing) {
@@ -332,7 +345,8 @@ public final class Archiver {
   }
 
   private void finishPart(SeriesWriter open) throws IOException {
-    if (others.hasForked(open.series(), open.complete().getIndex())) {
+    displaced = others.hasForked(open.series(), open.complete().getIndex());
+    if (displaced) {
       throw new IOException("a copy of this cluster writes " + open.series().folder() + " too");
     }
     open.identify(member.descent().getId());
@@ -365,18 +379,24 @@ public final class Archiver {
    */
   private @Nullable SeriesWriter open(StoreState state, long now) throws IOException {
     long hash = member.hash(state.appliedIndex());
-    List<ArchiveSeries> known = ArchiveSeries.of(archive, member.clusterId());
-    for (ArchiveSeries series : known.reversed()) {
-      Optional<LogPosition> complete = series.complete();
-      if (complete.isPresent()
-          && isOwnHistory(complete.get())
-          && !others.hasForked(series, Long.MAX_VALUE)) {
-        return new SeriesWriter(series, member.memberId(), complete.get(), member.temporary());
+    List<ArchiveSeries> known = new ArrayList<>();
+    for (ArchiveSeries series : ArchiveSeries.of(archive, member.clusterId())) {
+      // The side branch of a copy may end with an entry of this log too, so it comes last.
+      known.add(series.decision().getSide() ? known.size() : 0, series);
+    }
+    List<ArchiveSeries> behind = new ArrayList<>();
+    for (ArchiveSeries series : known) {
+      LogPosition end = series.complete().orElse(LogPosition.getDefaultInstance());
+      boolean forked = others.hasForked(series, Long.MAX_VALUE);
+      // Only the entry tells: clusters that were restored from the same backup have the same id.
+      if (!forked && end.getHash() != 0 && member.hash(end.getIndex()) == end.getHash()) {
+        return new SeriesWriter(series, member.memberId(), end, member.temporary());
       }
-      if (complete.filter(at -> at.getIndex() > state.appliedIndex()).isPresent()
-          && !member.leads().getAsBoolean()
-          && others.mayBeOwn(series.manifests())) {
+      boolean ahead = end.getIndex() > state.appliedIndex();
+      if (ahead && !member.leads().getAsBoolean() && others.mayBeOwn(series.manifests())) {
         return null;
+      } else if (!ahead && !forked) {
+        behind.add(series);
       }
     }
     boolean awaitsPart = !known.isEmpty() && ++looksAtGap <= LOOKS_AT_GAP_MAX;
@@ -384,6 +404,8 @@ public final class Archiver {
     if (isAwaitingEntry) {
       return null;
     }
+    // A series that stays unreadable must not stop the backups.
+    var choice = ArchiveChoice.of(SeriesSummary.in(archive, ++attemptsToBegin > PATIENCE));
     SeriesWriter begun =
         SeriesWriter.begin(
             archive,
@@ -396,7 +418,11 @@ public final class Archiver {
                 .setRevision(state.revision())
                 .setTimeMillis(now)
                 .build(),
-            member.temporary());
+            member.temporary(),
+            // Nothing tells a cluster from its copy then, so both claim the main line.
+            displaced
+                ? LineDecision.getDefaultInstance()
+                : choice.decide(member.clusterId(), member.descent(), behind, silence));
     LogLine.at(LOG, known.isEmpty() ? Level.INFO : Level.WARN)
         .addKeyValue("name", member.name())
         .addKeyValue("series", begun.series().name())
@@ -406,14 +432,6 @@ public final class Archiver {
                 ? "archive begins"
                 : "the log does not continue the archive; a new series begins, after a gap");
     return begun;
-  }
-
-  /**
-   * Returns true if the log of this member has the entry at a place, so that it continues what was
-   * archived before. Clusters that were restored from the same backup have the same id.
-   */
-  private boolean isOwnHistory(LogPosition place) throws IOException {
-    return place.getHash() != 0 && member.hash(place.getIndex()) == place.getHash();
   }
 
   /** Completes the last part, unless that takes long, and ends the copying. */

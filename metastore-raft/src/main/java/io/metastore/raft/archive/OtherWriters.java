@@ -1,15 +1,14 @@
 package io.metastore.raft.archive;
 
 import io.metastore.api.backup.BackupTarget;
-import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.Manifests;
 import io.metastore.backup.location.Location;
 import io.metastore.core.message.LogPosition;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -18,21 +17,19 @@ import java.util.Map;
  * of its own cluster. Belongs to one thread.
  */
 final class OtherWriters {
-  /** Number of checks for which a second writer is reported after its last sign. */
-  private static final int PATIENCE = 3;
-
   private final Location archive;
   private final Archiver.Source member;
   private final ArchiveAlarm alarm;
-  // The manifests of the other series at the last check.
-  private Map<ArchiveSeries, List<BackupTarget.Entry>> seen = Map.of();
-  private String secondWriter = "";
-  private int checksToReport;
+  private final Duration silence;
+  // The manifests of the other series, and since when, on the clock of System.nanoTime().
+  private List<BackupTarget.Entry> seen = List.of();
+  private long seenNanos = System.nanoTime();
 
-  OtherWriters(Location archive, Archiver.Source member, ArchiveAlarm alarm) {
+  OtherWriters(Location archive, Archiver.Source member, ArchiveAlarm alarm, Duration silence) {
     this.archive = archive;
     this.member = member;
     this.alarm = alarm;
+    this.silence = silence;
   }
 
   /**
@@ -76,10 +73,18 @@ final class OtherWriters {
     return false;
   }
 
-  /** Raises the alarm while another cluster writes, or a restore would not choose a series. */
+  /** Raises the alarm while a restore would not choose a series. */
   void check(ArchiveSeries own) {
     try {
-      requireAlone(own);
+      List<BackupTarget.Entry> now = new ArrayList<>();
+      for (ArchiveSeries series : ArchiveSeries.in(archive)) {
+        now.addAll(series.equals(own) ? List.of() : series.folder().list(Manifests.PREFIX));
+      }
+      if (!now.equals(seen) || alarm.isFailing(ArchiveAlarm.Work.HISTORY)) {
+        seenNanos = now.equals(seen) ? seenNanos : System.nanoTime();
+        seen = now;
+        ArchiveChoice.in(archive).review(own, System.nanoTime() - seenNanos > silence.toNanos());
+      }
       alarm.succeeded(ArchiveAlarm.Work.HISTORY);
     } catch (IOException e) {
       if (!Thread.currentThread().isInterrupted()) {
@@ -88,34 +93,9 @@ final class OtherWriters {
     }
   }
 
-  private void requireAlone(ArchiveSeries own) throws IOException {
-    Map<ArchiveSeries, List<BackupTarget.Entry>> now = new HashMap<>();
-    for (ArchiveSeries series : ArchiveSeries.in(archive)) {
-      if (!series.equals(own)) {
-        List<BackupTarget.Entry> manifests = series.folder().list(Manifests.PREFIX);
-        now.put(series, manifests);
-        if (!seen.getOrDefault(series, manifests).containsAll(manifests)
-            && (series.clusterId() != member.clusterId() || !mayBeOwn(series.manifests()))) {
-          secondWriter = "another cluster writes " + series.folder();
-          checksToReport = PATIENCE;
-        }
-      }
-    }
-    boolean changed = !now.equals(seen);
-    seen = now;
-    if (checksToReport > 0) {
-      checksToReport--;
-      throw new BackupException(secondWriter);
-    }
-    if (!now.isEmpty() && (changed || alarm.isFailing(ArchiveAlarm.Work.HISTORY))) {
-      ArchiveChoice.in(archive).requireChosen(own);
-    }
-  }
-
   /** Leaves the checks to the member that writes now. */
   void handOver() {
-    seen = Map.of();
-    checksToReport = 0;
+    seen = List.of();
     alarm.succeeded(ArchiveAlarm.Work.HISTORY);
   }
 }

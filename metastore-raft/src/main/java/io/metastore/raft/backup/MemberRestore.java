@@ -9,15 +9,12 @@ import io.metastore.backup.BackupSource;
 import io.metastore.backup.ContentHash;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.RestorePoint;
-import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.file.BackupFile;
-import io.metastore.backup.location.Location;
 import io.metastore.core.backup.store.ArchivedStore;
 import io.metastore.core.backup.store.StoreSource;
 import io.metastore.core.backup.store.StoreWriter;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.Member;
-import io.metastore.core.message.SeriesMark;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreMeta;
@@ -191,15 +188,11 @@ public record MemberRestore(
     return run(
         directory -> {
           try (LoadedStore loaded = new LoadedStore(directory.temporary(), installed, engine)) {
-            List<SeriesMark> seen = SeriesSummary.marks(new Location(series.folder().target(), ""));
             BackupHeader header;
             try (ArchivedStore archived =
                 ArchivedStore.<StartException>open(series, point, loaded::load)) {
               BackupSource contents = archived.contents();
-              var fields =
-                  header(contents.header(), bump, version.apply(contents.header())).toBuilder();
-              fields.getDescentBuilder().addAllSeen(seen);
-              header = fields.build();
+              header = header(contents.header(), bump, version.apply(contents.header()));
               if (!loaded.canBecome(contents.header())) {
                 Filled copied = copy(directory, contents, header);
                 return loaded.isCheckpoint() ? ofCheckpoint(header, copied.state()) : copied;

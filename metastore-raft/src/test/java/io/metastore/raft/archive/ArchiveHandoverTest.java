@@ -49,6 +49,7 @@ final class ArchiveHandoverTest {
 
   private final TaskScope scope = TaskScope.open("test");
   private final AtomicBoolean oldLeads = new AtomicBoolean(true);
+  private final AtomicBoolean hasLeader = new AtomicBoolean(true);
   private volatile boolean entryMissed;
   private volatile long unreadable;
   @TempDir private Path temp;
@@ -99,7 +100,8 @@ final class ArchiveHandoverTest {
     Archiver archiver =
         new Archiver(
             BackupPlan.archive(archive.toUri()).withLogInterval(interval),
-            new Archiver.Source("n" + first, 1, first, temp, log, store, leads::get),
+            new Archiver.Source(
+                "n" + first, 1, first, temp, log, store, leads::get, hasLeader::get),
             InstantSource.system(),
             NodeMetrics.NONE);
     archiver.start(scope);

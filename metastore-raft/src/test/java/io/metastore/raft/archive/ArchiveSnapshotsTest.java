@@ -15,6 +15,7 @@ import io.metastore.core.apply.StateMachine;
 import io.metastore.core.backup.store.StoreCheckpoints;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.Descent;
+import io.metastore.core.message.LineDecision;
 import io.metastore.core.message.LogPosition;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.Figures;
@@ -63,7 +64,13 @@ final class ArchiveSnapshotsTest {
         LogPosition.newBuilder().setIndex(firstIndex).setRevision(1).setTimeMillis(millis[0]);
     try (var log =
         SeriesWriter.begin(
-            Location.of(archive), 1, Descent.getDefaultInstance(), 1, start.build(), temp)) {
+            Location.of(archive),
+            1,
+            Descent.getDefaultInstance(),
+            1,
+            start.build(),
+            temp,
+            LineDecision.getDefaultInstance())) {
       for (int i = 0; i < millis.length; i++) {
         var header =
             BackupHeader.newBuilder()
@@ -79,7 +86,8 @@ final class ArchiveSnapshotsTest {
   private ArchiveSnapshots layout(ArchiveSeries written) {
     return new ArchiveSnapshots(
         BackupPlan.archive(archive.toUri()).keepingFor(Duration.ofMillis(5)),
-        new Archiver.Source("n1", 1, 1, temp, index -> Optional.empty(), store, () -> true),
+        new Archiver.Source(
+            "n1", 1, 1, temp, index -> Optional.empty(), store, () -> true, () -> true),
         () -> Optional.of(written),
         new StoreCheckpoints(
             Nodes.provider("memory"), engine, temp, 1, InstantSource.system(), () -> {}),

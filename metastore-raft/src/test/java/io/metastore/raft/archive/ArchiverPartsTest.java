@@ -103,7 +103,8 @@ class ArchiverPartsTest {
       Duration interval = Duration.ofMillis(10);
       new Archiver(
               BackupPlan.archive(temp.toUri()).withLogInterval(interval),
-              new Archiver.Source("n1", 1, 1, temp, new HangingLog(answers), store, () -> true),
+              new Archiver.Source(
+                  "n1", 1, 1, temp, new HangingLog(answers), store, () -> true, () -> true),
               InstantSource.system(),
               figures)
           .start(scope);

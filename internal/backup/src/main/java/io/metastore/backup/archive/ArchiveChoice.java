@@ -2,41 +2,143 @@ package io.metastore.backup.archive;
 
 import io.metastore.backup.BackupException;
 import io.metastore.backup.location.Location;
-import io.metastore.core.message.Ancestor;
 import io.metastore.core.message.Descent;
+import io.metastore.core.message.LineDecision;
 import io.metastore.core.message.SeriesMark;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
- * Choice of the series that a restore uses. Side branches drop out first, and then each series that
- * another one replaces. Exactly one must remain.
+ * Main line of an archive. The writer of a series decides whether it continues that line, and a
+ * restore follows those decisions (ADR 99).
  *
  * <pre>
- *   A ──────┬────────────┬──    B is a drill: A was written for much longer
- *           └─ B ─       │
- *                        └────── C ─────    replaces A, which had ended before the restore
- *                                  D ───    another founding: a person chooses between C and D
+ *   A ──────┬────────────       B is a side branch, because A was still written
+ *           └─ B ─     │
+ *                      └─── C ───    replaces A. If A is written again, a person must choose
  * </pre>
  *
- * <p>The order of events comes from what each series has seen of the others, and durations from
- * monotonic clocks. Only histories of earlier releases are ordered by their times.
+ * @param line all series except the side branches
+ * @param ends those of the line that no other one replaces
  */
-public record ArchiveChoice(List<SeriesSummary> all) {
-  /**
-   * Time as the only writer after which a history counts, although it lacks writes of a relative.
-   */
-  private static final long ESTABLISHED_SECONDS = 3600;
-
+public record ArchiveChoice(
+    List<SeriesSummary> all, List<SeriesSummary> line, List<SeriesSummary> ends) {
   /** Reads an archive, or one series that a person has named. */
   public static ArchiveChoice in(Location archive) throws IOException {
-    List<SeriesSummary> all = new ArrayList<>();
-    for (ArchiveSeries series : ArchiveSeries.in(archive)) {
-      SeriesSummary.unlessEmpty(series).ifPresent(all::add);
+    return of(SeriesSummary.in(archive, /* lenient= */ false));
+  }
+
+  /** Finds the main line among some series. */
+  public static ArchiveChoice of(List<SeriesSummary> all) throws IOException {
+    // A cluster that never had a key does not count beside one with data.
+    var counted = preferring(all, one -> one.revision() != 1 || one.decision().getByPerson());
+    // If a person has named a side branch, or has removed the main line, nothing else is left.
+    var line = preferring(counted, one -> !one.isSideBranchIn(all));
+    List<SeriesSummary> ends = new ArrayList<>(line);
+    for (SeriesSummary old : line) {
+      for (SeriesSummary next : line.reversed()) {
+        if (ends.contains(old) && !next.equals(old) && next.replaces(old)) {
+          ends.remove(old);
+        }
+      }
     }
-    return new ArchiveChoice(all);
+    return new ArchiveChoice(all, line, ends);
+  }
+
+  private static List<SeriesSummary> preferring(
+      List<SeriesSummary> all, Predicate<SeriesSummary> wanted) {
+    return all.stream().anyMatch(wanted) ? all.stream().filter(wanted).toList() : all;
+  }
+
+  /**
+   * Decides about a new series.
+   *
+   * @param behind series with the cluster's id that have no entry which it is known to lack
+   * @param silence time in which a running cluster would write to the archive
+   */
+  public LineDecision decide(
+      long clusterId, Descent descent, List<ArchiveSeries> behind, Duration silence) {
+    Predicate<SeriesSummary> isOwn = one -> one.isOf(clusterId, descent.getId());
+    List<SeriesSummary> own = line.stream().filter(isOwn).toList();
+    Predicate<SeriesSummary> claims = one -> !one.decision().getSide();
+    var decision = LineDecision.newBuilder();
+    if (!own.isEmpty() && own.stream().allMatch(one -> behind.contains(one.series()))) {
+      decision.addAllSilent(marks(claims.and(isOwn.or(one -> !ends.contains(one)))));
+    } else if ((descent.getAncestorsCount() > 0 && all.stream().noneMatch(isOwn))
+        || line.stream().allMatch(one -> one.revision() == 1)) {
+      decision.addAllSilent(marks(claims)).setTrialSeconds(silence.toSeconds());
+    } else {
+      decision.setSide(true).addAllSilent(marks(ends::contains));
+    }
+    return decision.build();
+  }
+
+  /**
+   * Records what the writer of a series finds later.
+   *
+   * @param silent true if no other series has been written for the time of silence
+   * @throws BackupException if a restore would not choose that series, once it has a snapshot
+   */
+  public void review(ArchiveSeries series, boolean silent) throws IOException {
+    SeriesSummary own = named(series.name());
+    LineDecision last = own.decision();
+    boolean side = !line.contains(own);
+    var next = LineDecision.newBuilder().setSide(side);
+    if (side && silent && !last.getByPerson() && !outlasts(own)) {
+      series.record(last, next.addAllSilent(marks(ends::contains)));
+    } else if (side != last.getSide()) {
+      series.record(last, next);
+    }
+    if (side || !end().equals(own)) {
+      throw refusal(series.name() + " is a side branch; the main line ends with", ends);
+    }
+  }
+
+  /** Makes a series the end of the main line, and its rivals side branches. */
+  public SeriesSummary promote(String name) throws IOException {
+    SeriesSummary chosen = named(name);
+    List<SeriesSummary> rivals = new ArrayList<>();
+    for (SeriesSummary one : all) {
+      if (!one.equals(chosen)
+          && (!line.contains(one) || ends.contains(one) || one.replaces(chosen))) {
+        rivals.add(one);
+      }
+    }
+    // In this order, an interruption leaves a doubt, and never a third choice.
+    var earlier = marks(one -> !one.equals(chosen) && !rivals.contains(one));
+    var decision = LineDecision.newBuilder().setByPerson(true);
+    chosen.series().record(chosen.decision(), decision.clone().addAllSilent(earlier));
+    for (SeriesSummary rival : rivals) {
+      rival.series().record(rival.decision(), decision.setSide(true));
+    }
+    return chosen;
+  }
+
+  private List<SeriesMark> marks(Predicate<SeriesSummary> wanted) {
+    return all.stream().filter(wanted).map(SeriesSummary::mark).toList();
+  }
+
+  private SeriesSummary named(String name) throws BackupException {
+    return all.stream()
+        .filter(one -> name.contains(one.series().name()))
+        .findFirst()
+        .orElseThrow(() -> new BackupException("the archive has no series " + name));
+  }
+
+  /** Returns true for a side branch that has outlasted an end of the main line. */
+  private boolean outlasts(SeriesSummary one) {
+    return one.decision().getSide()
+        && marks(ends::contains).stream().anyMatch(one.decision().getSilentList()::contains);
+  }
+
+  private SeriesSummary end() throws BackupException {
+    var found =
+        all.stream().filter(one -> ends.contains(one) || (outlasts(one) && one.revision() != 1));
+    return only(found.toList(), "the main line of the archive is in doubt");
   }
 
   /**
@@ -51,12 +153,15 @@ public record ArchiveChoice(List<SeriesSummary> all) {
     if (all.stream().noneMatch(one -> one.hasSnapshot() || one.revision() != 1)) {
       return Optional.empty();
     }
-    List<SeriesSummary> needed = mainLines().stream().filter(one -> !addsNothing(one)).toList();
-    SeriesSummary chosen = only(unreplaced(needed));
-    if (SeriesSummary.first(chosen.series().snapshots()).isEmpty()) {
-      throw refusal("the newest data have no snapshot that can be read", all);
+    SeriesSummary end = end();
+    for (SeriesSummary one : end.hasSnapshot() ? List.of(end) : line.reversed()) {
+      // A cluster may be lost before its first snapshot, and before its first write.
+      boolean equal = end.sharesHistory(one) && end.revision() == one.revision();
+      if (one.hasSnapshot() && (equal || end.inherits(end.revision(), one, one.revision()))) {
+        return Optional.of(one);
+      }
     }
-    return Optional.of(chosen);
+    throw refusal("the newest data have no snapshot that can be read", all);
   }
 
   private Optional<SeriesSummary> chooseEarlier(RestorePoint point) throws IOException {
@@ -68,153 +173,33 @@ public record ArchiveChoice(List<SeriesSummary> all) {
     }
     if (having.isEmpty()) {
       return Optional.empty();
+    } else if (having.stream().noneMatch(line::contains)) {
+      throw refusal("only a side branch has that point", having);
     }
-    having.retainAll(mainLines());
-    SeriesSummary chosen = only(unreplaced(having));
-    List<SeriesSummary> ends = unreplaced(mainLines());
-    if (ends.stream()
-        .anyMatch(
-            rival ->
-                chosen.saw(rival).isPresent()
-                    && !chosen.isOf(rival.series().clusterId(), rival.descent().getId()))) {
-      throw refusal("only a second history has that point", all);
-    }
-    return Optional.of(chosen);
-  }
-
-  /**
-   * Checks that a restore would bring back the history of a series, once that has a snapshot.
-   *
-   * @throws BackupException if it would take another one, or refuse
-   */
-  public void requireChosen(ArchiveSeries series) throws IOException {
-    SeriesSummary chosen = only(unreplaced(mainLines()));
-    for (SeriesSummary own : all) {
-      if (own.series().equals(series) && !own.equals(chosen) && !chosen.continues(own)) {
-        throw refusal("a restore would take another history", List.of(chosen));
-      }
-    }
-  }
-
-  /** Returns true if a series is no candidate, and is not the evidence against another one. */
-  boolean canSpare(SeriesSummary old) throws IOException {
-    var rest = new ArchiveChoice(all.stream().filter(one -> !one.equals(old)).toList());
-    return unreplaced(rest.mainLines()).equals(unreplaced(mainLines()));
-  }
-
-  private SeriesSummary only(List<SeriesSummary> candidates) throws IOException {
-    if (candidates.size() != 1) {
-      throw refusal(
-          "two clusters or more have written the archive, and the right one is in doubt",
-          candidates.isEmpty() ? all : candidates);
-    }
-    return candidates.getFirst();
-  }
-
-  private static BackupException refusal(String reason, List<SeriesSummary> candidates)
-      throws IOException {
-    List<String> lines = new ArrayList<>();
-    for (SeriesSummary one : candidates) {
-      lines.add(one.text());
-    }
-    return new BackupException(
-        reason
-            + ": "
-            + String.join("; ", lines)
-            + ". Give `metastore snapshot restore` the directory of the right series, or move the wrong ones out of the archive");
-  }
-
-  private List<SeriesSummary> mainLines() {
-    return all.stream()
-        .filter(one -> all.stream().noneMatch(main -> isSideBranch(one, main)))
-        .toList();
-  }
-
-  /**
-   * Returns true for a cluster that has never had a key, and for a copy that its original has
-   * outlasted.
-   */
-  private static boolean isSideBranch(SeriesSummary side, SeriesSummary main) {
-    if (!side.isRelatedTo(main)) {
-      return side.revision() == 1 && main.revision() != 1;
-    }
-    if (side.saw(main).isEmpty() && (side.left(main).isEmpty() || main.saw(side).isEmpty())) {
-      return false;
-    }
-    SeriesMark before =
-        side.saw(main).orElse(SeriesMark.newBuilder().setEnd(main.origin().getStart()).build());
-    long since = main.mark().getSeconds() - before.getSeconds();
-    // A forgotten member of a replaced cluster writes manifests too, but makes no revisions.
-    return side.isUnchanged()
-        ? since > side.mark().getSeconds()
-        : since > 2 * side.mark().getSeconds()
-            && main.revision() > before.getEnd().getRevision()
-            && !(side.descent().equals(main.descent()) && side.startsAfter(main));
-  }
-
-  /** Returns true if a series has ended before its first snapshot, and another one has its data. */
-  private boolean addsNothing(SeriesSummary one) {
-    return !one.hasSnapshot()
-        && all.stream()
-            .filter(SeriesSummary::hasSnapshot)
-            .anyMatch(
-                other ->
-                    one.isOf(other.series().clusterId(), other.descent().getId())
-                        ? one.revision() == other.revision()
-                        : one.isUnchanged()
-                            && one.left(other)
-                                .filter(one.descent().getAncestors(0)::equals)
-                                .filter(at -> at.getRevision() == other.revision())
-                                .isPresent());
-  }
-
-  private static List<SeriesSummary> unreplaced(List<SeriesSummary> candidates) throws IOException {
-    List<SeriesSummary> left = new ArrayList<>(candidates);
-    for (SeriesSummary old : candidates) {
-      for (SeriesSummary next : candidates.reversed()) {
-        if (!next.equals(old)
-            && (next.continues(old) || (succeeds(next, old) && !old.continues(next)))) {
-          left.remove(old);
-          break;
+    having.removeIf(one -> !line.contains(one) && !outlasts(one));
+    List<SeriesSummary> different = new ArrayList<>(having);
+    for (SeriesSummary main : having.stream().filter(line::contains).toList()) {
+      for (SeriesSummary one : having) {
+        if (main.continues(one) || one.inherits(point.revision(), main, point.revision())) {
+          different.remove(one);
         }
       }
     }
-    return left;
+    return Optional.of(only(different, "more than one cluster has that point"));
   }
 
-  /** Returns true if a history has taken the place of another one. */
-  private static boolean succeeds(SeriesSummary next, SeriesSummary old) throws IOException {
-    Optional<SeriesMark> seen = next.saw(old);
-    if (seen.isEmpty() || !next.isRelatedTo(old)) {
-      return (seen.isPresent() && old.revision() == 1) || succeedsWithoutRecord(next, old);
+  private SeriesSummary only(List<SeriesSummary> found, String otherwise) throws BackupException {
+    if (found.size() != 1) {
+      throw refusal(otherwise, found.isEmpty() ? all : found);
     }
-    // A forced cluster keeps the id, and goes on with a log that may be ahead of its store.
-    boolean keptLog =
-        next.descent().getId() == old.descent().getId() && next.origin().getStart().getHash() != 0;
-    Optional<Ancestor> left = next.left(old);
-    boolean lacksNothing =
-        left.isPresent()
-            && (left.get().getRevision() >= old.revision() || (keptLog && next.passesEndOf(old)));
-    boolean onPurpose = next.descent().getSeenList().contains(old.mark());
-    if (seen.get().equals(old.mark()) && (lacksNothing || onPurpose)) {
-      return true;
-    }
-    return (lacksNothing || old.revision() == seen.get().getEnd().getRevision())
-        && next.mark().getSeconds() > ESTABLISHED_SECONDS + 2 * old.secondsAtMostSince(seen.get());
+    return found.getFirst();
   }
 
-  /**
-   * Earlier releases record no descent. A restore to an earlier point gives a new cluster id and
-   * most of the old revisions, whereas an empty start has few at its first snapshot.
-   */
-  private static boolean succeedsWithoutRecord(SeriesSummary next, SeriesSummary old) {
-    boolean restored =
-        old.descent().equals(next.descent())
-            && next.series().clusterId() != old.series().clusterId()
-            && old.revision() != 0
-            && next.origin().getStart().getRevision() > 1 + old.revision() / 2;
-    return next.descent().equals(Descent.getDefaultInstance())
-        && (restored || next.startsAfter(old))
-        && next.series().begun().toEpochMilli() > old.mark().getEnd().getTimeMillis();
+  private static BackupException refusal(String reason, List<SeriesSummary> candidates) {
+    return new BackupException(
+        reason
+            + ": "
+            + String.join("; ", candidates.stream().map(SeriesSummary::text).toList())
+            + ". Give `metastore snapshot restore` the directory of the right series, or choose the main line with `metastore snapshot promote`");
   }
 }

@@ -5,6 +5,8 @@ import io.metastore.backup.BackupException;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.file.LogPiece;
 import io.metastore.backup.location.Location;
+import io.metastore.core.message.LineDecision;
+import io.metastore.core.message.LogPieceHeader;
 import io.metastore.core.message.LogPosition;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -27,6 +29,9 @@ import java.util.regex.Pattern;
 public record ArchiveSeries(Location folder, String name, long clusterId) {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'").withZone(ZoneOffset.UTC);
+
+  /** A member notices a decision in its listing of manifests. Earlier releases skip the name. */
+  private static final String DECISION = Manifests.PREFIX + "decision-";
 
   private static final Pattern NAME =
       Pattern.compile("\\d{8}T\\d{6}\\.\\d{3}Z-([0-9a-f]{16})-[0-9a-f]{16}");
@@ -121,6 +126,28 @@ public record ArchiveSeries(Location folder, String name, long clusterId) {
     return Manifests.of(this);
   }
 
+  /** Returns the newest decision. A damaged one claims the main line, and replaces nothing. */
+  public LineDecision decision() throws IOException {
+    List<String> names = new ArrayList<>(files(DECISION).entries().keySet());
+    names.removeIf(file -> file.endsWith(Location.UNFINISHED));
+    try {
+      return names.isEmpty()
+          ? LineDecision.getDefaultInstance()
+          : LogPiece.read(folder.resolve(names.getLast()), entry -> {}).header().getDecision();
+    } catch (BackupException damaged) {
+      return LineDecision.newBuilder().setNumber(names.size()).build();
+    }
+  }
+
+  /** Adds the decision after another one. Of two at the same time, that of a person sorts last. */
+  void record(LineDecision last, LineDecision.Builder next) throws IOException {
+    String author = next.getByPerson() ? "person" : "member";
+    Manifests.write(
+        folder.resolve("%s%010d-%s".formatted(DECISION, last.getNumber() + 1, author)),
+        LogPieceHeader.newBuilder().setDecision(next.setNumber(last.getNumber() + 1)),
+        LogPosition.getDefaultInstance());
+  }
+
   /**
    * Returns the place up to which the log is complete; empty if no file says so. The last part
    * counts too, because its manifest may be lost.
@@ -172,30 +199,12 @@ public record ArchiveSeries(Location folder, String name, long clusterId) {
 
   /** Returns what can be restored, by the manifests; empty if there is no snapshot yet. */
   public Optional<Coverage> coverage() throws IOException {
-    SeriesFiles files = files();
-    List<LogPosition> snapshots = files.places();
+    List<LogPosition> snapshots = files("snapshot-").places();
     if (snapshots.isEmpty()) {
       return Optional.empty();
     }
     LogPosition last = snapshots.getLast();
-    LogPosition end = manifests().end().filter(at -> LATER.compare(at, last) > 0).orElse(last);
-    return Optional.of(new Coverage(snapshots.getFirst(), beyondManifest(files, end)));
-  }
-
-  /** Returns the end of the parts that were written just before a crash, without a manifest. */
-  private static LogPosition beyondManifest(SeriesFiles files, LogPosition manifest)
-      throws IOException {
-    LogPosition end = manifest;
-    try {
-      for (Optional<SeriesFiles.Piece> next = files.after(end.getIndex());
-          next.isPresent();
-          next = files.after(end.getIndex())) {
-        end = LogPiece.read(next.get().path(), entry -> {}).end();
-      }
-    } catch (BackupException e) {
-      // Half written. What was complete before it is the end.
-      return end;
-    }
-    return end;
+    LogPosition end = complete().filter(at -> LATER.compare(at, last) > 0).orElse(last);
+    return Optional.of(new Coverage(snapshots.getFirst(), end));
   }
 }

@@ -67,6 +67,15 @@ public record Manifests(List<Location> files, Map<Location, LogPiece> intact, Li
     return new Manifests(files, intact, faults);
   }
 
+  static void write(Location file, LogPieceHeader.Builder header, LogPosition end)
+      throws IOException {
+    try (var upload = file.write();
+        var manifest = new LogPiece.Writer(upload, header.build())) {
+      manifest.finish(end);
+      upload.complete();
+    }
+  }
+
   /**
    * Returns the places up to which the log is said to be complete, by the newest manifest of each
    * member.
@@ -110,10 +119,12 @@ public record Manifests(List<Location> files, Map<Location, LogPiece> intact, Li
 
   /**
    * Removes those that a new manifest supersedes. The newest stays, in case that one is damaged.
+   * The first stays too, so that a slow copy of the archive finds one of those that it has listed.
    */
   void removeUpTo(long index) {
     try {
-      for (Location file : files.subList(0, Math.max(0, files.size() - 1))) {
+      for (int i = 1; i < files.size() - 1; i++) {
+        Location file = files.get(i);
         LogPiece read = intact.get(file);
         // A member of an earlier release may write its manifest again at any time.
         if (read == null

@@ -150,10 +150,6 @@ public record SeriesFiles(
     return reached >= index && entries.keySet().containsAll(sharedBy(snapshot));
   }
 
-  long bytes() {
-    return entries.values().stream().mapToLong(BackupTarget.Entry::bytes).sum();
-  }
-
   static List<String> sharedBy(BackupFile snapshot) {
     return snapshot.header().getFilesList().stream().map(FileCopier::sharedName).toList();
   }

@@ -46,17 +46,15 @@ public final class SeriesRetention {
                 .map(file -> current.folder().resolve(file.name()))
                 .toList());
     SeriesSummary own = SeriesSummary.of(current);
-    List<SeriesSummary> all = SeriesSummary.readable(archive);
-    for (SeriesSummary old : List.copyOf(all)) {
+    List<SeriesSummary> all = SeriesSummary.in(archive, true);
+    for (SeriesSummary old : all) {
       if (!old.series().equals(current)
           && old.mark().getEnd().getTimeMillis() < kept
           && own.continues(old)
-          && (!old.origin().hasDescent() || secondsAfter(old, all) >= retention.toSeconds())
-          && new ArchiveChoice(all).canSpare(old)) {
+          && (!old.origin().hasDescent() || secondsAfter(old, all) >= retention.toSeconds())) {
         // A mount may have kept half of a file.
         var unused = files.snapshots().getLast().intact();
         removed += removeWhole(old.series());
-        all.remove(old);
       }
     }
     long seconds =
@@ -72,7 +70,7 @@ public final class SeriesRetention {
     return seconds;
   }
 
-  private static int removeWhole(ArchiveSeries series) throws IOException {
+  static int removeWhole(ArchiveSeries series) throws IOException {
     // No snapshot outlives its files. The manifests go last, because they say that the rest is old.
     int removed = remove(series.snapshots().stream().map(SeriesFiles.Snapshot::path).toList());
     SeriesFiles rest = series.files();

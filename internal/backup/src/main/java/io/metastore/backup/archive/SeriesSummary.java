@@ -3,8 +3,8 @@ package io.metastore.backup.archive;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.file.LogPiece;
 import io.metastore.backup.location.Location;
-import io.metastore.core.message.Ancestor;
 import io.metastore.core.message.Descent;
+import io.metastore.core.message.LineDecision;
 import io.metastore.core.message.LogPosition;
 import io.metastore.core.message.SeriesMark;
 import io.metastore.core.message.SeriesOrigin;
@@ -12,12 +12,10 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,25 +25,35 @@ import org.slf4j.LoggerFactory;
  * @param origin of a series of an earlier release, only the place of the oldest snapshot
  * @param logEnd end of the log, which a snapshot may be ahead of
  * @param mark its end has revision 0 if no file can be read
+ * @param decision the newest one; its number is 0 if a release before 0.7.0 has begun the series
  */
 public record SeriesSummary(
     ArchiveSeries series,
     SeriesOrigin origin,
     LogPosition logEnd,
     SeriesMark mark,
-    boolean hasSnapshot) {
+    boolean hasSnapshot,
+    LineDecision decision) {
   private static final Logger LOG = LoggerFactory.getLogger(SeriesSummary.class);
 
   /**
-   * Reads the series that can be read. The files of a stranger must not stop a member's backups.
+   * Reads the series of an archive, except the empty ones.
+   *
+   * @param lenient true to pass over those that cannot be read. The files of a stranger must not
+   *     stop a member's backups
    */
-  public static List<SeriesSummary> readable(Location archive) throws IOException {
+  public static List<SeriesSummary> in(Location archive, boolean lenient) throws IOException {
     List<SeriesSummary> all = new ArrayList<>();
     for (ArchiveSeries series : ArchiveSeries.in(archive)) {
       try {
-        unlessEmpty(series).ifPresent(all::add);
+        SeriesSummary one = of(series);
+        if (one.revision() != 0
+            || !series.snapshots().isEmpty()
+            || !series.files().pieces().isEmpty()) {
+          all.add(one);
+        }
       } catch (IOException e) {
-        if (Thread.currentThread().isInterrupted()) {
+        if (!lenient || Thread.currentThread().isInterrupted()) {
           throw e;
         }
         LOG.warn("{} cannot be read, and is passed over: {}", series.folder(), e.toString());
@@ -54,45 +62,34 @@ public record SeriesSummary(
     return all;
   }
 
-  /** Returns how far each of those series has come. */
-  public static List<SeriesMark> marks(Location archive) throws IOException {
-    return readable(archive).stream().map(SeriesSummary::mark).toList();
-  }
-
-  static Optional<SeriesSummary> unlessEmpty(ArchiveSeries series) throws IOException {
-    SeriesSummary one = of(series);
-    return one.hasSnapshot || one.revision() != 0 || !series.files().pieces().isEmpty()
-        ? Optional.of(one)
-        : Optional.empty();
-  }
-
   static SeriesSummary of(ArchiveSeries series) throws IOException {
     Manifests manifests = series.manifests();
+    // A copy of a live archive may have only the first manifest.
     LogPosition log =
-        (manifests.end().isPresent() && manifests.faults().isEmpty()
+        (manifests.intact().size() > 1 && manifests.faults().isEmpty()
                 ? manifests.end()
                 : series.complete())
             .orElse(LogPosition.getDefaultInstance());
     List<SeriesFiles.Snapshot> snapshots = series.snapshots();
-    LogPosition end =
-        first(snapshots.reversed()).filter(at -> at.getIndex() > log.getIndex()).orElse(log);
-    SeriesOrigin origin = manifests.origin().orElse(null);
+    Optional<LogPosition> newest = first(snapshots.reversed());
+    LogPosition end = newest.filter(at -> at.getIndex() > log.getIndex()).orElse(log);
+    LogPosition oldest = manifests.origin().isPresent() ? end : first(snapshots).orElse(end);
     return new SeriesSummary(
         series,
-        origin != null
-            ? origin
-            : SeriesOrigin.newBuilder().setStart(first(snapshots).orElse(end)).build(),
+        manifests.origin().orElse(SeriesOrigin.newBuilder().setStart(oldest).build()),
         log,
         SeriesMark.newBuilder()
             .setName(series.name())
             .setSeconds(manifests.seconds())
             .setEnd(end)
             .build(),
-        !snapshots.isEmpty());
+        newest.isPresent(),
+        series.decision());
   }
 
   /** Returns the place of the first snapshot that can be opened. */
-  static Optional<LogPosition> first(List<SeriesFiles.Snapshot> snapshots) throws IOException {
+  private static Optional<LogPosition> first(List<SeriesFiles.Snapshot> snapshots)
+      throws IOException {
     for (SeriesFiles.Snapshot snapshot : snapshots) {
       Optional<LogPosition> place = snapshot.open().map(SeriesFiles::place);
       if (place.isPresent()) {
@@ -111,55 +108,58 @@ public record SeriesSummary(
     return origin.getDescent();
   }
 
-  /** Returns true if the history has made no revision since its restore. */
-  boolean isUnchanged() {
-    return descent().getAncestorsCount() > 0 && revision() == descent().getFirstRevision();
-  }
-
   /** Returns true if the series belongs to a history. */
   public boolean isOf(long clusterId, long historyId) {
-    boolean beforeFirstEntry = descent().getId() == 0 && isUnchanged() && logEnd.getHash() == 0;
+    boolean unwritten = revision() == descent().getFirstRevision() && logEnd.getHash() == 0;
+    boolean beforeFirstEntry = descent().getId() == 0 && unwritten;
     return series.clusterId() == clusterId && (descent().getId() == historyId || beforeFirstEntry);
   }
 
-  /** Returns how far another series had come when this one began; empty if it did not exist. */
-  Optional<SeriesMark> saw(SeriesSummary other) {
-    // A series that could not be read at the beginning may be known from the restore.
-    return Stream.concat(origin.getSeenList().stream(), descent().getSeenList().stream())
-        .filter(seen -> seen.getName().equals(other.series.name()))
-        .findFirst();
+  boolean sharesHistory(SeriesSummary other) {
+    return other.isOf(series.clusterId(), descent().getId());
   }
 
-  /** Returns the running time since a mark. Earlier releases count none, so their clocks do. */
-  long secondsAtMostSince(SeriesMark before) {
-    long counted = mark.getSeconds() - before.getSeconds();
-    long millis = Math.abs(mark.getEnd().getTimeMillis() - before.getEnd().getTimeMillis());
-    return before.getSeconds() > 0 && counted > 0 ? counted : Math.max(counted, millis / 1000);
+  private Optional<SeriesMark> among(List<SeriesMark> marks) {
+    return marks.stream().filter(one -> one.getName().equals(series.name())).findFirst();
   }
 
-  /** Returns where this history has left that of another series; empty if it is no descendant. */
-  Optional<Ancestor> left(SeriesSummary other) {
-    return left(other.series.clusterId(), other.descent().getId());
+  /** Returns true if that is recorded, or if a series that seemed silent was written too soon. */
+  boolean isSideBranchIn(List<SeriesSummary> all) {
+    List<SeriesMark> silent = decision.getSilentList();
+    return decision.getSide()
+        || (mark.getSeconds() <= decision.getTrialSeconds()
+            && all.stream()
+                .filter(one -> !one.decision.getSide() && one.among(silent).isPresent())
+                .anyMatch(one -> !silent.contains(one.mark)));
   }
 
-  private Optional<Ancestor> left(long clusterId, long id) {
-    // A backup of etcd names no cluster. A forced cluster may learn its parent's id from the log.
-    return descent().getAncestorsList().stream()
-        .filter(one -> clusterId != 0 && one.getClusterId() == clusterId)
-        .filter(one -> one.getId() == id || (id != 0 && id == descent().getId()))
-        .findFirst();
+  /** Returns true if this history began at a revision, by a restore of another one's revision. */
+  boolean inherits(long revision, SeriesSummary other, long itsRevision) {
+    return revision == descent().getFirstRevision()
+        && descent().getAncestorsList().stream()
+            .limit(1)
+            .anyMatch(
+                at -> other.isOf(at.getClusterId(), at.getId()) && at.getRevision() == itsRevision);
   }
 
-  /** Returns true if the data of two series go back to the same founding. */
-  boolean isRelatedTo(SeriesSummary other) {
-    return other.isOf(series.clusterId(), descent().getId())
-        || left(other).isPresent()
-        || other.left(this).isPresent()
-        || other.descent().getAncestorsList().stream()
-            .anyMatch(one -> left(one.getClusterId(), one.getId()).isPresent());
+  /** Returns true if this series has taken the place of another one in the main line. */
+  boolean replaces(SeriesSummary old) throws IOException {
+    if (decision.getNumber() > 0 || sharesHistory(old)) {
+      return decision.getSilentList().contains(old.mark) || continues(old);
+    } else if (!descent().equals(Descent.getDefaultInstance())) {
+      // Release 0.6.0 records no decision, but what it has seen.
+      return origin.getSeenList().contains(old.mark)
+          && (descent().getAncestorsCount() > 0 || old.revision() == 1);
+    }
+    // Earlier ones record nothing. A restore has most of the old revisions, and an empty start few.
+    return series.begun().toEpochMilli() > old.mark.getEnd().getTimeMillis()
+        && old.revision() != 0
+        && (startsAfter(old)
+            || (old.descent().equals(descent())
+                && origin.getStart().getRevision() > 1 + old.revision() / 2));
   }
 
-  boolean startsAfter(SeriesSummary other) {
+  private boolean startsAfter(SeriesSummary other) {
     return other.revision() != 0
         && origin.getStart().getIndex() >= other.mark.getEnd().getIndex()
         && origin.getStart().getRevision() >= other.revision();
@@ -167,27 +167,25 @@ public record SeriesSummary(
 
   /**
    * Returns true if this series goes on with the log of another one in the same history. Copies of
-   * a data directory have the same ids, so two series that overlap must agree on an entry.
+   * a data directory have the same ids. So two series that overlap must agree on an entry, and
+   * across a gap the decision counts.
    */
   boolean continues(SeriesSummary other) throws IOException {
-    Comparator<SeriesSummary> progress =
-        Comparator.<SeriesSummary>comparingLong(one -> one.logEnd.getIndex())
-            .thenComparingLong(one -> one.mark.getEnd().getIndex())
-            .thenComparing(SeriesSummary::hasSnapshot)
-            .thenComparingLong(one -> one.logEnd.getTimeMillis())
-            .thenComparing(one -> one.series.name());
-    if (!other.isOf(series.clusterId(), descent().getId())) {
+    long otherStart = other.origin.getStart().getIndex();
+    if (!sharesHistory(other)
+        || among(other.origin.getSeenList())
+            .filter(then -> then.equals(mark) || then.getEnd().getIndex() > otherStart)
+            .isPresent()) {
+      // The other one has outlasted this one, or has begun on an older copy.
       return false;
     }
-    if (startsAfter(other) && !other.startsAfter(this)) {
-      return true;
-    }
-    return progress.compare(this, other) > 0 && passesEndOf(other);
-  }
-
-  /** Returns true if this series begins after another one, or has that one's last entry. */
-  boolean passesEndOf(SeriesSummary other) throws IOException {
-    return startsAfter(other) || (revision() >= other.revision() && hasEntry(other.logEnd));
+    Optional<SeriesMark> seen = other.among(origin.getSeenList());
+    boolean vouched = !decision.getSide() && other.among(decision.getSilentList()).isPresent();
+    boolean unchanged = decision.getNumber() == 0 && seen.equals(Optional.of(other.mark));
+    boolean follows = startsAfter(other) && (seen.isEmpty() || vouched || unchanged);
+    return (follows && !other.startsAfter(this))
+        || (ArchiveSeries.LATER.compare(logEnd, other.logEnd) > 0
+            && (follows || (revision() >= other.revision() && hasEntry(other.logEnd))));
   }
 
   private boolean hasEntry(LogPosition place) throws IOException {
@@ -206,27 +204,11 @@ public record SeriesSummary(
   }
 
   /** Describes the series for a person who must choose, or check a choice. */
-  public String text() throws IOException {
-    String parent =
-        descent().getAncestorsList().stream()
-            .findFirst()
-            .map(
-                one ->
-                    ", from revision %d of history %x-%x"
-                        .formatted(one.getRevision(), one.getClusterId(), one.getId()))
-            .orElse("");
-    return "%s reaches revision %d at %s (%s, history %x-%x%s)"
-        .formatted(
-            series.folder(),
-            revision(),
-            Instant.ofEpochMilli(mark.getEnd().getTimeMillis()),
-            hasSnapshot
-                ? series.files("file-").bytes()
-                    + series.files("snapshot-").bytes()
-                    + " bytes of snapshots"
-                : "no snapshot",
-            series.clusterId(),
-            descent().getId(),
-            parent);
+  public String text() {
+    var parent = descent().getAncestorsList().stream().findFirst();
+    String source = parent.map(at -> ", restored from revision " + at.getRevision()).orElse("");
+    Instant time = Instant.ofEpochMilli(mark.getEnd().getTimeMillis());
+    return "%s reaches revision %d at %s%s%s"
+        .formatted(series.folder(), revision(), time, source, hasSnapshot ? "" : ", no snapshot");
   }
 }

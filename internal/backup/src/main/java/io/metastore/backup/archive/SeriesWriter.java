@@ -8,6 +8,7 @@ import io.metastore.backup.file.LogPiece;
 import io.metastore.backup.location.Location;
 import io.metastore.core.message.ArchivedEntry;
 import io.metastore.core.message.Descent;
+import io.metastore.core.message.LineDecision;
 import io.metastore.core.message.LogPieceHeader;
 import io.metastore.core.message.LogPosition;
 import io.metastore.core.message.SeriesOrigin;
@@ -60,7 +61,7 @@ public final class SeriesWriter implements Closeable {
   }
 
   /**
-   * Begins a series with a manifest. If that fails, nothing is left of it.
+   * Begins a series with its decision and a manifest. If that fails, nothing is left of it.
    *
    * @param start the place after which the series has the log
    */
@@ -70,7 +71,8 @@ public final class SeriesWriter implements Closeable {
       Descent descent,
       long member,
       LogPosition start,
-      Path temporary)
+      Path temporary,
+      LineDecision decision)
       throws IOException {
     ArchiveSeries series =
         ArchiveSeries.begin(
@@ -80,14 +82,15 @@ public final class SeriesWriter implements Closeable {
         SeriesOrigin.newBuilder()
             .setDescent(descent)
             .setStart(start)
-            .addAllSeen(SeriesSummary.marks(archive))
+            .addAllSeen(SeriesSummary.in(archive, true).stream().map(SeriesSummary::mark).toList())
             .build();
     try {
+      series.record(LineDecision.getDefaultInstance(), decision.toBuilder());
       writer.writeManifest(start);
       return writer;
     } catch (IOException e) {
       try {
-        series.folder().delete();
+        int unused = SeriesRetention.removeWhole(series);
       } catch (IOException second) {
         e.addSuppressed(second);
       }
@@ -198,11 +201,7 @@ public final class SeriesWriter implements Closeable {
       }
     }
     String name = Manifests.PREFIX + SeriesFiles.stamp(seconds, member);
-    try (BackupTarget.Upload file = series.folder().resolve(name).write();
-        LogPiece.Writer manifest = new LogPiece.Writer(file, header.build())) {
-      manifest.finish(end);
-      file.complete();
-    }
+    Manifests.write(series.folder().resolve(name), header, end);
     earlier.removeUpTo(end.getIndex());
   }
 

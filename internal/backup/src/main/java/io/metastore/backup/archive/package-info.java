@@ -11,6 +11,7 @@
  *       log-813-1044-member                    entries 813 to 1044
  *       log-1045-1290-member
  *       manifest-stamp                         "everything up to entry 1290 is here"
+ *       manifest-decision-1-member             main line or side branch
  * </pre>
  *
  * <p>The log is the same on all members, so the parts that different members write fit together,

@@ -12,6 +12,7 @@ import io.metastore.backup.location.Location;
 import io.metastore.core.message.ArchivedEntry;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.Descent;
+import io.metastore.core.message.LineDecision;
 import io.metastore.core.message.LogPosition;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -49,7 +50,13 @@ final class SeriesSnapshotsTest {
     var start = LogPosition.newBuilder().setTimeMillis(hour * HOUR).setRevision(revision).build();
     try (SeriesWriter writer =
         SeriesWriter.begin(
-            Location.of(archive), cluster, Descent.getDefaultInstance(), 1, start, temp)) {
+            Location.of(archive),
+            cluster,
+            Descent.getDefaultInstance(),
+            1,
+            start,
+            temp,
+            LineDecision.getDefaultInstance())) {
       series = writer.series();
     }
   }

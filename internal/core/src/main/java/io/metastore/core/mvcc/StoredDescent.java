@@ -61,11 +61,7 @@ public final class StoredDescent {
     WriteBatch batch = new WriteBatch();
     try (PublishedView view = StoreMeta.publish(engine)) {
       Descent old = of(view.view());
-      Descent next =
-          after(clusterId, old, view.state().revision())
-              .setId(old.getId())
-              .addAllSeen(old.getSeenList())
-              .build();
+      Descent next = after(clusterId, old, view.state().revision()).setId(old.getId()).build();
       batch.put(Keyspace.META, KEY, next.toByteArray());
     }
     engine.commit(batch);

@@ -326,8 +326,8 @@ public final class ClusterFindings {
       found.add(
           new Finding(
               false,
-              "Member " + name + " cannot write to the archive",
-              "Its log has the reason. Check --archive-dir, and that no other cluster uses it."));
+              "Member " + name + " cannot write to the archive, or writes a side branch of it",
+              "Its log has the reason. Check --archive-dir, and run `metastore snapshot verify`."));
     }
   }
 

@@ -89,11 +89,18 @@ public final class SnapshotVerifyCommand implements Callable<Integer> {
           (check.faults().isEmpty() && !check.intervals().isEmpty())
               || series.snapshots().isEmpty();
     }
+    ArchiveChoice choice = ArchiveChoice.in(archive);
     SeriesSummary chosen =
-        ArchiveChoice.in(archive)
+        choice
             .choose(RestorePoint.NEWEST)
             .orElseThrow(
                 () -> new BackupException(archive + " has no snapshot, so it cannot be restored"));
+    for (SeriesSummary one : choice.all()) {
+      if (intact && !one.equals(chosen) && !choice.ends().contains(one)) {
+        String role = choice.line().contains(one) ? "Replaced" : "Side branch";
+        out.println(role + ", which you may delete unless you need its times: " + one.text());
+      }
+    }
     out.println("Series that a restore chooses: " + chosen.text());
     return intact ? 0 : ExitCodes.DATA;
   }

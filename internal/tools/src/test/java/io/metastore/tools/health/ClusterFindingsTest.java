@@ -87,7 +87,7 @@ final class ClusterFindingsTest {
             "Member n2 is 5990 log entries behind",
             "A disk of n2 is running out of space",
             "The newest snapshot of n2 is 9 days old",
-            "Member n2 cannot write to the archive",
+            "Member n2 cannot write to the archive, or writes a side branch of it",
             "The certificate of n2 for clients expires in 5 days"),
         summaries(
             cluster(member(1, 1, 1, 6000), troubled)

@@ -10,7 +10,7 @@ newest=$(printf '%s\n' "$backups"/*.snapshot | tail -n 1)
 
 drill=$(mktemp -d)
 member=
-trap '[ -z "$member" ] || kill "$member" && wait "$member" || true; rm -rf "$drill"' EXIT
+trap '[ -z "$member" ] || { kill "$member" && wait "$member"; } || true; rm -rf "$drill"' EXIT
 
 metastore snapshot restore "$newest" --data-dir="$drill/data" --initial-advertise-peer-urls="$peer"
 metastore serve --data-dir="$drill/data" --listen-client-urls="$client" --listen-peer-urls="$peer" \
@@ -20,7 +20,11 @@ until grep -q "ready to serve client requests" "$drill/log"; do
   kill -0 "$member" || { cat "$drill/log"; exit 1; }
   sleep 0.1
 done
-metastore snapshot save --endpoints="$client" "$drill/copy" > /dev/null
+# The directory of a stopped member can be saved without a password.
+kill "$member"
+wait "$member"
+member=
+metastore snapshot save --data-dir="$drill/data" "$drill/copy" > /dev/null
 
 hash() { metastore snapshot status "$1" --json | sed 's/.*"hash":"\([^"]*\)".*/\1/'; }
 if [ "$(hash "$newest")" = "$(hash "$drill/copy")" ]; then

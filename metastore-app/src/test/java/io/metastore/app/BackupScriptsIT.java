@@ -128,6 +128,10 @@ final class BackupScriptsIT {
     script("save.sh", Map.of("ENDPOINT", "http://" + members.getLast().endpoint(), "KEEP", "1"));
     assertEquals(1, files(temp.resolve("backups")).size());
     assertFalse(Files.exists(backup), "the older one was not removed");
+    assertDrillSucceeds();
+  }
+
+  private void assertDrillSucceeds() throws Exception {
     Command drill =
         script(
             "drill.sh",
@@ -135,6 +139,21 @@ final class BackupScriptsIT {
                 "CLIENT_PORT", String.valueOf(FreePorts.next()),
                 "PEER_PORT", String.valueOf(FreePorts.next())));
     assertTrue(drill.output().endsWith(" can be restored\n"), drill::toString);
+  }
+
+  @Test
+  void aDrillNeedsNoPassword() throws Exception {
+    Path folder = Files.createDirectory(temp.resolve("one"));
+    Path password = Files.writeString(temp.resolve("password"), "a long password");
+    ServerProcess server = ServerProcess.start(folder, "--initial-root-password-file=" + password);
+    servers.add(server);
+    Path backup = Files.createDirectory(temp.resolve("backups")).resolve("1.snapshot");
+    String endpoint = "--endpoints=" + server.endpoint();
+    Command lease = Command.inThisJvm("lease", "grant", "3600", endpoint, "--user=root:a long password");
+    assertEquals(0, lease.exitCode(), lease::toString);
+    Command save = Command.inThisJvm("snapshot", "save", backup, endpoint, "--user=root:a long password");
+    assertEquals(0, save.exitCode(), save::toString);
+    assertDrillSucceeds();
   }
 
   @Test

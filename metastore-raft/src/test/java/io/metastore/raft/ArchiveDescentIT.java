@@ -3,8 +3,10 @@ package io.metastore.raft;
 import static io.metastore.raft.Nodes.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.metastore.api.file.FileTrees;
+import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.archive.SeriesSummary;
@@ -17,6 +19,8 @@ import io.metastore.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.stream.Stream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,17 +127,45 @@ class ArchiveDescentIT {
   }
 
   @Test
-  void aDrillIsReportedWhileItRunsAndThenPassedOver() throws Exception {
+  void aDrillBesideProductionReportsThatItIsASideBranch() throws Exception {
     try (TestCluster production = cluster("production", "memory")) {
       SeriesSummary own = awaitChosen(startAndPut(production));
       try (TestCluster drill = cluster("drill", "memory")) {
+        // Production may pause for three of these intervals.
+        Duration day = Duration.ofDays(1);
+        drill.archiveTo(new ArchiveOptions(archive, day, Duration.ofSeconds(5), day));
         restore(drill, "memory", own, RestorePoint.NEWEST);
         startAndPut(drill);
-        awaitAlarm(production, true);
         awaitAlarm(drill, true);
       }
       assertEquals(own.series(), awaitChosen(put(production.node("n1"), "key", "later")).series());
-      awaitAlarm(production, false);
+    }
+  }
+
+  @Test
+  void anOlderCopyOfTheDirectoryIsReportedUntilItIsPromoted() throws Exception {
+    try (TestCluster cluster = cluster("cluster", "memory")) {
+      long revision = startAndPut(cluster);
+      SeriesSummary first = awaitChosen(revision);
+      cluster.stop("n1");
+      Path data = cluster.data("n1");
+      Path copy = temp.resolve("copy");
+      try (Stream<Path> files = Files.walk(data)) {
+        for (Path file : files.toList()) {
+          Files.copy(file, copy.resolve(data.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
+        }
+      }
+      awaitChosen(startAndPut(cluster));
+      cluster.stop("n1");
+      FileTrees.delete(data);
+      Files.move(copy, data);
+      cluster.start("n1");
+      awaitAlarm(cluster, true);
+      ArchiveChoice choice = ArchiveChoice.in(Location.of(archive));
+      assertThrows(BackupException.class, () -> choice.choose(RestorePoint.NEWEST));
+      var unused = choice.promote(choice.all().getLast().series().name());
+      assertNotEquals(first.series(), awaitChosen(revision).series());
+      awaitAlarm(cluster, false);
     }
   }
 

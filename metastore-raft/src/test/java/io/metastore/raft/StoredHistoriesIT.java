@@ -1,8 +1,10 @@
 package io.metastore.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
+import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.RestorePoint;
@@ -81,6 +83,15 @@ final class StoredHistoriesIT {
         }
       }
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("fixtures")
+  void aRevisionThatTwoHistoriesHaveMadeIsRefused(Fixture fixture) throws Exception {
+    List<ArchiveSeries> histories = unpack(fixture);
+    ArchiveChoice choice = ArchiveChoice.in(Location.of(temp.resolve("archive")));
+    assertThrows(BackupException.class, () -> choice.choose(point("6")));
+    assertEquals(histories.getFirst(), choice.choose(point("5")).orElseThrow().series());
   }
 
   private static RestorePoint point(String until) {

@@ -337,6 +337,22 @@ final class SnapshotCommandTest {
     assertEquals(DATA, run("snapshot", "verify", archive), this::err);
   }
 
+  @Test
+  void aPromotedSeriesIsRestoredAndTheOtherOneMayBeDeleted() throws Exception {
+    Path archive = Files.createDirectory(temp.resolve("archive"));
+    Path right = withSnapshot(series(archive, 1000, 6));
+    Path wrong = series(archive, 2000, 50);
+    String data = "--data-dir=" + temp.resolve("data");
+    assertRefused(DATA, "snapshot promote", "snapshot", "restore", archive, data);
+    assertRefused(DATA, "has no series other", "snapshot", "promote", archive, "other");
+    assertEquals(0, run("snapshot", "promote", archive, right), this::err);
+    assertEquals(0, run("snapshot", "verify", archive), this::err);
+    assertTrue(out().contains("Side branch, which you may delete"), this::out);
+    assertTrue(out().contains("its times: " + wrong), this::out);
+    assertEquals(0, run("snapshot", "restore", archive, data, "--storage=memory"), this::err);
+    assertTrue(err().contains("Chosen series: " + right), this::err);
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {1, 50})
   void anArchiveWithoutASnapshotFailsItsCheck(long revision) throws Exception {

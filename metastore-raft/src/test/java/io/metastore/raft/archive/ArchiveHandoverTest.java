@@ -152,6 +152,21 @@ final class ArchiveHandoverTest {
   }
 
   @Test
+  void aMemberWithoutALeaderArchivesItsEntriesAndThenFallsSilent() throws Exception {
+    old.finish();
+    oldLeads.set(false);
+    hasLeader.set(false);
+    apply(2, PUT);
+    Archiver survivor = start(1, oldLeads, Duration.ofSeconds(1));
+    awaitArchived(survivor, 2);
+    ArchiveSeries series = ArchiveSeries.in(Location.of(archive)).getFirst();
+    List<Location> manifests = series.files().manifests();
+    // The last look is due at once.
+    survivor.finish();
+    assertEquals(manifests, series.files().manifests());
+  }
+
+  @Test
   void changeOfMembersEndsAPartInCaseTheLeaderIsKilled() {
     Member.Builder added = Member.newBuilder().setID(2).addPeerURLs(Nodes.PEER.toString());
     MemberCommand.Builder change = MemberCommand.newBuilder();

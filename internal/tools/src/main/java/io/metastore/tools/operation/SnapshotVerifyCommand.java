@@ -97,7 +97,7 @@ public final class SnapshotVerifyCommand implements Callable<Integer> {
                 () -> new BackupException(archive + " has no snapshot, so it cannot be restored"));
     for (SeriesSummary one : choice.all()) {
       if (intact && !one.equals(chosen) && !choice.ends().contains(one)) {
-        String role = choice.line().contains(one) ? "Replaced" : "Side branch";
+        String role = choice.line().contains(one) ? "Replaced series" : "Side branch";
         out.println(role + ", which you may delete unless you need its times: " + one.text());
       }
     }

@@ -12,25 +12,26 @@ import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.archive.SeriesCheck;
 import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.location.Location;
+import io.metastore.core.message.LineDecision;
 import io.metastore.core.message.LogPosition;
 import io.metastore.testkit.storage.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashSet;
+import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Several histories in one archive. The model is the cluster that serves the clients. */
+/** Several histories in one archive. {@link MainLineModelTest} combines these cases. */
 final class ArchiveHistoriesTest {
   private final WriteOnceTarget target = new WriteOnceTarget();
   private final Location archive = new Location(target, "");
@@ -55,119 +56,151 @@ final class ArchiveHistoriesTest {
     assertEquals(production.revision(), chosen.revision());
   }
 
-  private void assertChosenOrRefused() throws IOException {
-    try {
-      assertChosen();
-    } catch (BackupException e) {
-      assertRefused();
-    }
-  }
-
-  private void assertRefused() {
+  private void assertRefused() throws IOException {
     var refusal = assertThrows(BackupException.class, () -> chosen(RestorePoint.NEWEST));
     assertTrue(
         String.valueOf(refusal.getMessage())
             .contains(production.series.name() + " reaches revision " + production.revision()),
         refusal::toString);
-    assertThrows(
-        BackupException.class, () -> ArchiveChoice.in(archive).requireChosen(production.series));
+    assertTrue(production.warns(false));
   }
 
-  @Test
-  @Tag("long")
-  void aRestoreGivesTheHistoryOfTheModelOrRefuses() throws IOException {
-    for (int round = 0; round < Integer.getInteger("metastore.rounds", 30); round++) {
-      found();
-      for (int step = 0; step < 20; step++) {
-        switch (random.nextInt(7)) {
-          case 0 -> drill();
-          case 1 -> production = restored().start();
-          case 2 -> foundAnother();
-          case 3 -> {
-            production.begin(random.nextInt(1, 4));
-            production.snapshot();
-          }
-          default -> work(production, random.nextBoolean());
-        }
-        assertChosen();
-        ArchiveChoice.in(archive).requireChosen(production.series);
-        assertEquals(List.of(), SeriesCheck.of(production.series).faults());
-      }
-    }
-  }
-
-  /** Runs a cluster for a second with any clock. Its retention must leave the others alone. */
-  private void work(ArchivingCluster cluster, boolean writes) throws IOException {
-    if (random.nextInt(4) == 0) {
-      cluster.clockMillis = random.nextLong(1L << 40);
-    }
-    Set<String> foreign = new HashSet<>();
-    for (SeriesSummary one : SeriesSummary.readable(archive)) {
-      if (!cluster.owns(one)) {
-        foreign.addAll(target.namesIn(one.series()));
-      }
-    }
-    cluster.run(1, writes);
-    cluster.snapshot();
-    cluster.removeOld(random.nextInt(5));
-    assertTrue(target.files.keySet().containsAll(foreign));
-  }
-
-  private ArchivingCluster restored() throws IOException {
-    long oldest = Math.max(2, production.series.coverage().orElseThrow().from().getRevision());
-    long revision =
-        random.nextBoolean()
-            ? production.revision()
-            : random.nextLong(oldest, production.revision() + 1);
-    assertTrue(production.owns(chosen(RestorePoint.atRevision(revision))));
-    return production.restore(revision, random.nextBoolean() ? 0 : 1000);
-  }
-
-  private void drill() throws IOException {
-    ArchivingCluster drill = restored();
-    production.run(random.nextInt(3), true);
-    drill.start();
-    production.run(1, random.nextBoolean());
-    boolean writes = random.nextBoolean();
-    int seconds = random.nextInt(4);
-    for (int i = 0; i < seconds; i++) {
-      work(drill, writes);
-      assertChosenOrRefused();
-      work(production, random.nextBoolean());
-    }
-    production.run(seconds + 3, writes || random.nextBoolean());
-  }
-
-  private void foundAnother() throws IOException {
-    ArchivingCluster other = ArchivingCluster.found(archive, temp, random).start();
-    work(other, false);
+  private void promote() throws IOException {
+    var unused = ArchiveChoice.in(archive).promote(production.series.name());
     assertChosen();
-    assertThrows(
-        BackupException.class, () -> ArchiveChoice.in(archive).requireChosen(other.series));
-    if (random.nextBoolean()) {
-      other.run(random.nextInt(20), true);
-      work(other, true);
-      work(other, true);
-      assertRefused();
-      target.namesIn(other.series).clear();
+    assertFalse(production.warns(false));
+  }
+
+  @Test
+  void aCopyThatIsAheadOfIdleProductionIsASideBranch() throws IOException {
+    ArchivingCluster copy = production.copy();
+    production.run(1, true);
+    copy.begin(2);
+    copy.snapshot();
+    production.run(1, false);
+    assertChosen();
+    assertTrue(copy.warns(false));
+    assertFalse(production.warns(false));
+  }
+
+  @Test
+  void aClusterThatACopyHasDisplacedFromItsSeriesNeedsAPerson() throws IOException {
+    ArchivingCluster copy = production.copy();
+    copy.series = production.series;
+    copy.run(1, true);
+    production.begin(LineDecision.getDefaultInstance());
+    production.snapshot();
+    copy.run(10, true);
+    assertRefused();
+    promote();
+    copy.run(1, true);
+    assertTrue(copy.warns(true));
+    assertChosen();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anOlderCopyOfTheDisksNeedsAPersonAndRemovesNothing(boolean decides) throws IOException {
+    ArchivingCluster copy = production.copy();
+    production.run(2, true);
+    copy.clockMillis = production.clockMillis;
+    copy.decides = decides;
+    production = copy.start();
+    assertRefused();
+    copy.run(5, true);
+    assertRefused();
+    promote();
+    copy.snapshot();
+    copy.snapshot();
+    copy.removeOld(0);
+    assertEquals(2, ArchiveSeries.in(archive).size());
+  }
+
+  @Test
+  void aRevisionOfTwoClustersIsRefusedUnlessOneBeganWithIt() throws IOException {
+    ArchivingCluster first = production;
+    production = first.restore(3, 0).start();
+    production.run(5, true);
+    assertTrue(first.owns(chosen(RestorePoint.atRevision(3))));
+    assertTrue(production.owns(chosen(RestorePoint.atRevision(7))));
+    var refusal = assertThrows(BackupException.class, () -> chosen(RestorePoint.atRevision(5)));
+    for (ArchiveSeries series : ArchiveSeries.in(archive)) {
+      assertTrue(String.valueOf(refusal.getMessage()).contains(series.name()), refusal::toString);
     }
   }
 
   @Test
-  void aDrillThatStartsAfterTheLossDoesNotHideLaterWrites() throws IOException {
-    ArchivingCluster drill = production.restore(production.revision(), 0);
-    production.run(1, true);
-    drill.start().run(10, true);
-    assertRefused();
+  void aTimeOfTwoClustersIsRefused() throws IOException {
+    ArchivingCluster next = production.restore(3, 1000);
+    next.clockMillis = production.clockMillis - 3000;
+    next.start().run(5, true);
+    var time = RestorePoint.atTime(Instant.ofEpochMilli(production.clockMillis - 1000));
+    assertThrows(BackupException.class, () -> chosen(time));
   }
 
   @Test
-  void aForgottenMemberDoesNotDisplaceTheSuccessorOfItsCluster() throws IOException {
-    ArchivingCluster forgotten = production;
+  void aReplacedClusterThatComesBackNeedsAPerson() throws IOException {
+    ArchivingCluster paused = production;
     production = production.restore(3, 0).start();
-    production.run(2, true);
-    forgotten.run(20, false);
+    production.run(ArchivingCluster.SILENCE_SECONDS, true);
+    assertChosen();
+    paused.run(1, false);
     assertRefused();
+    assertTrue(paused.warns(false));
+  }
+
+  @Test
+  void ofTwoRestoresAtOnceTheFirstKeepsTheMainLine() throws IOException {
+    ArchivingCluster second = production.restore(3, 0);
+    production = production.restore(3, 0).start();
+    second.start();
+    production.run(1, true);
+    assertTrue(second.warns(false));
+    second.run(10, true);
+    assertChosen();
+  }
+
+  @Test
+  void anInterruptedPromotionLeavesADoubtThatTheNextOneEnds() throws IOException {
+    ArchivingCluster first = production;
+    production = ArchivingCluster.found(archive, temp, random).start();
+    production.run(1, true);
+    promote();
+    // As if the process had ended before its second file.
+    target.namesIn(first.series).removeIf(name -> name.endsWith("-person"));
+    assertRefused();
+    promote();
+  }
+
+  @Test
+  void aDamagedDecisionLeavesADoubt() throws IOException {
+    production = production.restore(3, 0).start();
+    target.files.replaceAll(
+        (name, bytes) -> name.contains("decision") ? Arrays.copyOf(bytes, 20) : bytes);
+    assertRefused();
+    promote();
+  }
+
+  @Test
+  void aSideBranchTakesOverIfAPersonMovesTheMainLineAway() throws IOException {
+    ArchiveSeries lost = production.series;
+    production = ArchivingCluster.found(archive, temp, random).start();
+    production.run(1, true);
+    target.namesIn(lost).clear();
+    assertFalse(production.warns(false));
+    production.restore(2, 0).start();
+    production.run(1, false);
+    assertChosen();
+  }
+
+  @Test
+  void aLatePartOfTheSeriesBeforeAGapChangesNothing() throws IOException {
+    ArchivingCluster deposed = production.copy();
+    deposed.series = production.series;
+    production.begin(3);
+    production.snapshot();
+    deposed.run(1, true);
+    assertChosen();
   }
 
   @Test
@@ -177,60 +210,27 @@ final class ArchiveHistoriesTest {
   }
 
   @Test
-  void anOlderCopyOfTheDisksCountsAfterAnHourAndRemovesNothing() throws IOException {
-    ArchivingCluster copy = production.copy();
-    production.run(2, true);
-    copy.clockMillis = production.clockMillis;
-    copy.start().run(5, true);
-    assertRefused();
-    copy.idle(Duration.ofHours(1));
-    production = copy;
-    assertChosen();
-    copy.snapshot();
-    copy.snapshot();
-    copy.removeOld(0);
-    assertEquals(2, ArchiveSeries.in(archive).size());
-  }
-
-  @Test
-  void aSuccessorCountsAlthoughASurvivorArchivesTheirCommonWritesLate() throws IOException {
-    ArchivingCluster survivor = production;
-    production = survivor.restore(survivor.revision() + 2, 1000).start();
-    survivor.run(2, true);
-    production.run(1, true);
-    production.idle(Duration.ofHours(2));
-    assertChosen();
-    survivor.run(1, true);
-    assertRefused();
-  }
-
-  @Test
-  void aSuccessorCountsAlthoughItCouldNotReadTheArchiveAtItsStart() throws IOException {
-    production = production.restore(3, 0);
-    refuse("read");
-    production.begin(0);
-    target.hook = WriteOnceTarget.NONE;
-    production.snapshot();
-    assertChosen();
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aForcedClusterWhoseStoreWasBehindCountsIfItsLogWasNot(boolean hasLog) throws IOException {
+  void aForcedClusterTakesOver() throws IOException {
     ArchivingCluster forced = production.force();
-    long entries = random.nextLong();
-    random.setSeed(entries);
     production.run(2, true);
     production = forced.start();
-    if (hasLog) {
-      random.setSeed(entries);
-    }
-    production.run(3, true);
-    if (hasLog) {
-      assertChosen();
-    } else {
-      assertRefused();
-    }
+    assertChosen();
+  }
+
+  @Test
+  void release060ContinuesTheMainLineWithoutDecisions() throws IOException {
+    ArchivingCluster first = production;
+    production.decides = false;
+    production.begin(1);
+    production.snapshot();
+    assertChosen();
+    production = first.restore(3, 0);
+    production.decides = false;
+    production.start().run(1, true);
+    assertChosen();
+    first.run(1, false);
+    assertRefused();
+    promote();
   }
 
   private void foundWithAnEarlierRelease() throws IOException {
@@ -252,7 +252,7 @@ final class ArchiveHistoriesTest {
     if (counts) {
       assertChosen();
       production.run(1, true);
-      ArchiveChoice.in(archive).requireChosen(production.series);
+      assertFalse(production.warns(false));
       first.run(1, false);
     }
     assertRefused();
@@ -261,14 +261,11 @@ final class ArchiveHistoriesTest {
   @Test
   void aLongDrillDoesNotDisplaceAnIdleClusterOfAnEarlierRelease() throws IOException {
     foundWithAnEarlierRelease();
-    production.restore(3, 0).start().idle(Duration.ofHours(2));
-    production.idle(Duration.ofDays(1));
+    production.restore(3, 0).start().run(10, true);
+    production.run(1, false);
     production.writeOldManifest();
     assertRefused();
-    production.run(1, false);
-    assertRefused();
-    production.idle(Duration.ofHours(3));
-    assertChosen();
+    promote();
   }
 
   @Test
@@ -335,7 +332,7 @@ final class ArchiveHistoriesTest {
     target.hook = WriteOnceTarget.NONE;
     production.run(1, false);
     production.removeOld(0);
-    assertEquals(2, production.series.files().manifests().size());
+    assertEquals(3, production.series.files().manifests().size());
     assertEquals(2, production.series.snapshots().size());
   }
 

@@ -371,7 +371,7 @@ final class ArchiveTest {
     assertEquals(
         0, SeriesRetention.removeOld(Location.of(rig.archive), next, Duration.ofSeconds(1)));
     assertEquals(
-        6, SeriesRetention.removeOld(Location.of(rig.archive), next, Duration.ofMillis(999)));
+        7, SeriesRetention.removeOld(Location.of(rig.archive), next, Duration.ofMillis(999)));
     assertEquals(List.of(stranger, next), ArchiveSeries.in(Location.of(rig.archive)));
   }
 

@@ -1,8 +1,10 @@
 package io.metastore.core.backup.store;
 
 import com.google.protobuf.ByteString;
+import io.metastore.backup.BackupException;
 import io.metastore.backup.BackupSink;
 import io.metastore.backup.BackupSource;
+import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.SeriesRetention;
 import io.metastore.backup.archive.SeriesSnapshots;
@@ -13,6 +15,7 @@ import io.metastore.backup.location.Location;
 import io.metastore.core.message.ArchivedEntry;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.Descent;
+import io.metastore.core.message.LineDecision;
 import io.metastore.core.message.LogPieceHeader;
 import io.metastore.core.message.LogPosition;
 import io.metastore.core.mvcc.StoredDescent;
@@ -20,6 +23,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Random;
 
 /**
@@ -27,11 +34,21 @@ import java.util.Random;
  * revision.
  */
 final class ArchivingCluster {
+  /** Three intervals. */
+  static final int SILENCE_SECONDS = 3;
+
   private final Location archive;
   private final Path temp;
   private final Random random;
   private final long clusterId;
   private final Descent descent;
+  // The hashes of the entries in its log, by their indexes.
+  private final Map<Long, Long> log = new HashMap<>();
+  // A number that stands for the keys at each revision.
+  final Map<Long, Long> contents = new HashMap<>();
+  final List<ArchiveSeries> written = new ArrayList<>();
+  // False for a cluster of an earlier release.
+  boolean decides = true;
   private LogPosition end;
   ArchiveSeries series;
   // Unrelated to the clocks of other clusters.
@@ -66,6 +83,7 @@ final class ArchivingCluster {
     var next = new ArchivingCluster(archive, temp, random, id, Descent.getDefaultInstance());
     next.end = next.end.toBuilder().setIndex(revision).setRevision(revision).build();
     next.clockMillis = clockMillis;
+    next.decides = false;
     return next;
   }
 
@@ -83,14 +101,21 @@ final class ArchivingCluster {
   }
 
   /** Restores a revision of this cluster. Equal restores have the same cluster id. */
-  ArchivingCluster restore(long revision, long bump) throws IOException {
-    Descent next =
-        StoredDescent.after(clusterId, descent, revision)
-            .setFirstRevision(revision + bump)
-            .setId(random.nextLong())
-            .addAllSeen(SeriesSummary.marks(archive))
-            .build();
-    return new ArchivingCluster(archive, temp, random, 31 * clusterId + revision + bump, next);
+  ArchivingCluster restore(long revision, long bump) {
+    return restore(StoredDescent.after(clusterId, descent, revision), revision, bump);
+  }
+
+  /** Restores a file in etcd's format, which names no cluster. */
+  ArchivingCluster restoreFromEtcd() {
+    return restore(StoredDescent.after(0, Descent.getDefaultInstance(), revision()), revision(), 0);
+  }
+
+  private ArchivingCluster restore(Descent.Builder next, long revision, long bump) {
+    next.setFirstRevision(revision + bump).setId(random.nextLong());
+    long id = 31 * clusterId + revision + bump;
+    var restored = new ArchivingCluster(archive, temp, random, id, next.build());
+    restored.contents.put(revision + bump, contents.getOrDefault(revision, 0L));
+    return restored;
   }
 
   /** Returns a forced cluster whose store is at the present entry. */
@@ -105,6 +130,8 @@ final class ArchivingCluster {
   ArchivingCluster copy() {
     var copy = new ArchivingCluster(archive, temp, random, clusterId, descent);
     copy.end = end;
+    copy.log.putAll(log);
+    copy.contents.putAll(contents);
     return copy;
   }
 
@@ -112,20 +139,70 @@ final class ArchivingCluster {
     return end.getRevision();
   }
 
+  boolean hasIdsOf(ArchivingCluster other) {
+    return descent.equals(other.descent);
+  }
+
   boolean owns(SeriesSummary one) {
-    return one.origin().getDescent().getId() == descent.getId();
+    return written.contains(one.series());
+  }
+
+  /** Makes a revision that the archive does not get. */
+  ArchivedEntry write() {
+    var group = ByteString.copyFromUtf8("entry " + random.nextLong());
+    long hash = SeriesWriter.hash(group);
+    end =
+        end.toBuilder()
+            .setIndex(end.getIndex() + 1)
+            .setRevision(revision() + 1)
+            .setHash(hash)
+            .build();
+    log.put(end.getIndex(), hash);
+    contents.put(revision(), hash);
+    return ArchivedEntry.newBuilder().setIndex(end.getIndex()).setGroup(group).build();
   }
 
   /** Begins a series without a snapshot, after some entries that the archive lacks. */
   void begin(int gap) throws IOException {
-    end =
-        end.toBuilder()
-            .setIndex(end.getIndex() + gap)
-            .setRevision(revision() + gap)
-            .setTimeMillis(++clockMillis)
-            .build();
-    try (var writer = SeriesWriter.begin(archive, clusterId, descent, 1, end, temp)) {
+    for (int i = 0; i < gap; i++) {
+      var unused = write();
+    }
+    ArchiveChoice choice = ArchiveChoice.of(SeriesSummary.in(archive, /* lenient= */ true));
+    List<ArchiveSeries> behind = new ArrayList<>();
+    for (SeriesSummary one : choice.all()) {
+      LogPosition at = one.logEnd();
+      if (at.getIndex() <= end.getIndex()
+          && log.getOrDefault(at.getIndex(), at.getHash()) == at.getHash()) {
+        behind.add(one.series());
+      }
+    }
+    begin(choice.decide(clusterId, descent, behind, Duration.ofSeconds(SILENCE_SECONDS)));
+  }
+
+  void begin(LineDecision decision) throws IOException {
+    end = end.toBuilder().setTimeMillis(++clockMillis).build();
+    try (var writer = SeriesWriter.begin(archive, clusterId, descent, 1, end, temp, decision)) {
       series = writer.series();
+      written.add(series);
+    }
+    for (var file : series.folder().list("manifest-decision-")) {
+      if (!decides) {
+        series.folder().resolve(file.name()).delete();
+      }
+    }
+  }
+
+  /**
+   * Looks at the archive as a leader does. Returns true if its status reports a problem.
+   *
+   * @param alone true if nobody else has written for three intervals
+   */
+  boolean warns(boolean alone) throws IOException {
+    try {
+      ArchiveChoice.in(archive).review(series, alone);
+      return false;
+    } catch (BackupException notChosen) {
+      return true;
     }
   }
 
@@ -140,30 +217,13 @@ final class ArchivingCluster {
     for (int i = 0; i < seconds; i++) {
       try (var writer = new SeriesWriter(series, random.nextInt(1, 4), end, temp)) {
         if (writes) {
-          writer.add(
-              ArchivedEntry.newBuilder()
-                  .setIndex(end.getIndex() + 1)
-                  .setGroup(ByteString.copyFromUtf8("entry " + random.nextLong()))
-                  .build());
+          writer.add(write());
         }
         clockMillis += 1000;
-        writer.finish(revision() + (writes ? 1 : 0), clockMillis);
+        writer.finish(revision(), clockMillis);
         end = writer.complete();
       }
     }
-  }
-
-  /** Goes on without writes until the series has a running time. */
-  void idle(Duration time) throws IOException {
-    Location last = series.files().manifests().getLast();
-    try (var from = last.read();
-        var to =
-            series.folder().resolve("manifest-fffff%08x001".formatted(time.toSeconds())).write()) {
-      from.transferTo(to);
-      to.complete();
-    }
-    clockMillis += time.toMillis();
-    run(1, false);
   }
 
   void snapshot() throws IOException {

@@ -20,9 +20,9 @@ until grep -q "ready to serve client requests" "$drill/log"; do
   kill -0 "$member" || { cat "$drill/log"; exit 1; }
   sleep 0.1
 done
-# The directory of a stopped member can be saved without a password.
-kill "$member"
-wait "$member"
+# The directory of a stopped member can be saved without a password. An orderly stop would change its leases.
+kill -KILL "$member"
+wait "$member" 2> /dev/null || true
 member=
 metastore snapshot save --data-dir="$drill/data" "$drill/copy" > /dev/null
 

@@ -149,9 +149,11 @@ final class BackupScriptsIT {
     servers.add(server);
     Path backup = Files.createDirectory(temp.resolve("backups")).resolve("1.snapshot");
     String endpoint = "--endpoints=" + server.endpoint();
-    Command lease = Command.inThisJvm("lease", "grant", "3600", endpoint, "--user=root:a long password");
+    Command lease =
+        Command.inThisJvm("lease", "grant", "3600", endpoint, "--user=root:a long password");
     assertEquals(0, lease.exitCode(), lease::toString);
-    Command save = Command.inThisJvm("snapshot", "save", backup, endpoint, "--user=root:a long password");
+    Command save =
+        Command.inThisJvm("snapshot", "save", backup, endpoint, "--user=root:a long password");
     assertEquals(0, save.exitCode(), save::toString);
     assertDrillSucceeds();
   }

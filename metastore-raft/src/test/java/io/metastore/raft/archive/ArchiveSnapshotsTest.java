@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.storage.StorageEngine;
+import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.SeriesSnapshots;
 import io.metastore.backup.archive.SeriesWriter;
@@ -62,15 +63,11 @@ final class ArchiveSnapshotsTest {
   private ArchiveSeries series(long firstIndex, long... millis) throws IOException {
     var start =
         LogPosition.newBuilder().setIndex(firstIndex).setRevision(1).setTimeMillis(millis[0]);
-    try (var log =
-        SeriesWriter.begin(
-            Location.of(archive),
-            1,
-            Descent.getDefaultInstance(),
-            1,
-            start.build(),
-            temp,
-            LineDecision.getDefaultInstance())) {
+    Location folder = Location.of(archive);
+    Descent descent = Descent.getDefaultInstance();
+    LineDecision decision =
+        ArchiveChoice.in(folder).decide(1, descent, ArchiveSeries.in(folder), Duration.ZERO);
+    try (var log = SeriesWriter.begin(folder, 1, descent, 1, start.build(), temp, decision)) {
       for (int i = 0; i < millis.length; i++) {
         var header =
             BackupHeader.newBuilder()

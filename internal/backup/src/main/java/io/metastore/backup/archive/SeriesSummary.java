@@ -12,10 +12,8 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -179,17 +177,19 @@ public record SeriesSummary(
       // The other one has outlasted this one, or has begun on an older copy.
       return false;
     }
-    Optional<SeriesMark> seen = other.among(origin.getSeenList());
-    boolean vouched = !decision.getSide() && other.among(decision.getSilentList()).isPresent();
-    boolean unchanged = decision.getNumber() == 0 && seen.equals(Optional.of(other.mark));
-    boolean follows = startsAfter(other) && (seen.isEmpty() || vouched || unchanged);
+    SeriesMark seen = other.among(origin.getSeenList()).orElse(null);
+    boolean listed = !decision.getSide() && other.among(decision.getSilentList()).isPresent();
+    boolean silent = other.mark.equals(seen) && (listed || decision.getNumber() == 0);
+    // A deposed leader may add its last entries late. Only a running cluster writes without any.
+    boolean late = listed && seen != null && seen.getEnd().getIndex() < other.logEnd.getIndex();
+    boolean follows = startsAfter(other) && (seen == null || silent || late);
     return (follows && !other.startsAfter(this))
         || (ArchiveSeries.LATER.compare(logEnd, other.logEnd) > 0
             && (follows || (revision() >= other.revision() && hasEntry(other.logEnd))));
   }
 
   private boolean hasEntry(LogPosition place) throws IOException {
-    Set<Long> hashes = new HashSet<>(List.of(origin.getStart().getHash(), logEnd.getHash()));
+    List<Long> hashes = new ArrayList<>(List.of(origin.getStart().getHash(), logEnd.getHash()));
     Optional<SeriesFiles.Piece> piece = series.files().after(place.getIndex() - 1);
     try {
       if (piece.isPresent()) {

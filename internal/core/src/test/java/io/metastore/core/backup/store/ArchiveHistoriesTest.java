@@ -84,6 +84,15 @@ final class ArchiveHistoriesTest {
   }
 
   @Test
+  void aCopyThatLooksLikeAGapDoesNotReplaceIdleProduction() throws IOException {
+    ArchivingCluster copy = production.copy();
+    copy.begin(2);
+    copy.snapshot();
+    production.run(1, false);
+    assertRefused();
+  }
+
+  @Test
   void aClusterThatACopyHasDisplacedFromItsSeriesNeedsAPerson() throws IOException {
     ArchivingCluster copy = production.copy();
     copy.series = production.series;

@@ -77,8 +77,10 @@ final class MainLineModelTest {
     }
   }
 
-  private void serve(ArchivingCluster cluster) {
+  private void serve(ArchivingCluster cluster) throws IOException {
     production = cluster;
+    // A leader ends the first part of a series at once.
+    cluster.run(1, false);
     mainLine.put(cluster.series, cluster);
   }
 

@@ -47,7 +47,7 @@ final class SnapshotCommand implements Runnable {
   void promote(
       @Parameters(paramLabel = "<archive>", description = "Directory or s3://bucket/prefix.")
           String archive,
-      @Parameters(paramLabel = "<series>", description = "Series, as `verify` prints it.")
+      @Parameters(paramLabel = "<series>", description = "Name of its directory.")
           String series)
       throws IOException {
     Location at = ArchivePoint.remote(spec, archive).orElseGet(() -> Location.of(Path.of(archive)));

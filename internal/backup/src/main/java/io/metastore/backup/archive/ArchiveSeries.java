@@ -1,6 +1,7 @@
 package io.metastore.backup.archive;
 
 import io.metastore.api.backup.BackupTarget;
+import io.metastore.api.backup.ColdFileException;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.file.LogPiece;
@@ -126,7 +127,7 @@ public record ArchiveSeries(Location folder, String name, long clusterId) {
     return Manifests.of(this);
   }
 
-  /** Returns the newest decision. A damaged one claims the main line, and replaces nothing. */
+  /** Returns the newest decision. An unreadable one claims the main line, and replaces nothing. */
   public LineDecision decision() throws IOException {
     List<String> names = new ArrayList<>(files(DECISION).entries().keySet());
     names.removeIf(file -> file.endsWith(Location.UNFINISHED));
@@ -134,7 +135,7 @@ public record ArchiveSeries(Location folder, String name, long clusterId) {
       return names.isEmpty()
           ? LineDecision.getDefaultInstance()
           : LogPiece.read(folder.resolve(names.getLast()), entry -> {}).header().getDecision();
-    } catch (BackupException damaged) {
+    } catch (BackupException | ColdFileException unreadable) {
       return LineDecision.newBuilder().setNumber(names.size()).build();
     }
   }

@@ -1,5 +1,6 @@
 package io.metastore.backup.archive;
 
+import io.metastore.api.backup.ColdFileException;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.file.LogPiece;
 import io.metastore.backup.location.Location;
@@ -58,7 +59,7 @@ public record Manifests(List<Location> files, Map<Location, LogPiece> intact, Li
         }
       } catch (BackupException e) {
         faults.add(String.valueOf(e.getMessage()));
-      } catch (NoSuchFileException e) {
+      } catch (NoSuchFileException | ColdFileException e) {
         if (intact.isEmpty()) {
           throw e;
         }
@@ -119,11 +120,11 @@ public record Manifests(List<Location> files, Map<Location, LogPiece> intact, Li
 
   /**
    * Removes those that a new manifest supersedes. The newest stays, in case that one is damaged.
-   * The first stays too, so that a slow copy of the archive finds one of those that it has listed.
+   * Without damage, the first stays too. So a slow copy of the archive finds one that it listed.
    */
   void removeUpTo(long index) {
     try {
-      for (int i = 1; i < files.size() - 1; i++) {
+      for (int i = faults.isEmpty() ? 1 : 0; i < files.size() - 1; i++) {
         Location file = files.get(i);
         LogPiece read = intact.get(file);
         // A member of an earlier release may write its manifest again at any time.

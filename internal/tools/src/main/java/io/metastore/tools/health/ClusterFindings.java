@@ -311,7 +311,7 @@ public final class ClusterFindings {
       found.add(
           new Finding(
               false,
-              "Member " + name + " cannot save a snapshot",
+              "Member " + name + " cannot save a snapshot in time, or cannot delete old ones",
               "Its log has the reason. Check --snapshot-dir."));
     } else if (snapshots.getAgeSeconds() > BACKUP_AGE_MAX.toSeconds()) {
       found.add(
@@ -326,7 +326,9 @@ public final class ClusterFindings {
       found.add(
           new Finding(
               false,
-              "Member " + name + " cannot write to the archive, or writes a side branch of it",
+              "Member "
+                  + name
+                  + " cannot write to the archive in time, cannot delete its old files, or writes a side branch",
               "Its log has the reason. Check --archive-dir, and run `metastore snapshot verify`."));
     }
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.backup.ColdFileException;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveSeries;
@@ -188,6 +189,19 @@ final class ArchiveHistoriesTest {
         (name, bytes) -> name.contains("decision") ? Arrays.copyOf(bytes, 20) : bytes);
     assertRefused();
     promote();
+  }
+
+  @Test
+  void theFilesThatStayForGoodMayMoveToColdStorage() throws IOException {
+    String first = production.series.files().manifests().getFirst().path();
+    target.hook =
+        (verb, name) -> {
+          if (verb.equals("read") && (name.equals(first) || name.contains("decision"))) {
+            throw new ColdFileException(name);
+          }
+        };
+    production.run(2, true);
+    assertChosen();
   }
 
   @Test

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Shows that the newest backup can be restored: starts a member on it, beside everything that runs,
-# and compares what the member has with the backup.
+# Shows that the newest backup can be restored: restores it, starts a member on it beside everything
+# that runs, and compares the restored contents with the backup.
 set -eu
 
 backups=${BACKUPS:-/var/backups/metastore}
@@ -10,9 +10,11 @@ newest=$(printf '%s\n' "$backups"/*.snapshot | tail -n 1)
 
 drill=$(mktemp -d)
 member=
-trap '[ -z "$member" ] || { kill "$member" && wait "$member"; } || true; rm -rf "$drill"' EXIT
+trap '[ -z "$member" ] || kill "$member" && wait "$member" || true; rm -rf "$drill"' EXIT
 
 metastore snapshot restore "$newest" --data-dir="$drill/data" --initial-advertise-peer-urls="$peer"
+# This needs no password. It comes before the start, because a running member lets leases expire.
+metastore snapshot save --data-dir="$drill/data" "$drill/copy" > /dev/null
 metastore serve --data-dir="$drill/data" --listen-client-urls="$client" --listen-peer-urls="$peer" \
   > "$drill/output" 2> "$drill/log" &
 member=$!
@@ -20,11 +22,6 @@ until grep -q "ready to serve client requests" "$drill/log"; do
   kill -0 "$member" || { cat "$drill/log"; exit 1; }
   sleep 0.1
 done
-# The directory of a stopped member can be saved without a password. An orderly stop would change its leases.
-kill -KILL "$member"
-wait "$member" 2> /dev/null || true
-member=
-metastore snapshot save --data-dir="$drill/data" "$drill/copy" > /dev/null
 
 hash() { metastore snapshot status "$1" --json | sed 's/.*"hash":"\([^"]*\)".*/\1/'; }
 if [ "$(hash "$newest")" = "$(hash "$drill/copy")" ]; then

@@ -47,8 +47,7 @@ final class SnapshotCommand implements Runnable {
   void promote(
       @Parameters(paramLabel = "<archive>", description = "Directory or s3://bucket/prefix.")
           String archive,
-      @Parameters(paramLabel = "<series>", description = "Name of its directory.")
-          String series)
+      @Parameters(paramLabel = "<series>", description = "Name of its directory.") String series)
       throws IOException {
     Location at = ArchivePoint.remote(spec, archive).orElseGet(() -> Location.of(Path.of(archive)));
     String chosen = ArchiveChoice.in(at).promote(series).text();

@@ -70,8 +70,7 @@ final class ArchiveAlarm {
           .addKeyValue("because", reason)
           .log(
               switch (work) {
-                case HISTORY ->
-                    "a restore from the archive may not bring back this cluster";
+                case HISTORY -> "a restore from the archive may not bring back this cluster";
                 case REMOVAL -> "old files not removed from the archive; it is tried again";
                 case LOG, SNAPSHOT, PROGRESS ->
                     "archive cannot be written; clients are served, and it is tried again";

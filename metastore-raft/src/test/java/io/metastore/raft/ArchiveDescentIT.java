@@ -187,6 +187,21 @@ class ArchiveDescentIT {
   }
 
   @Test
+  void aSideBranchThatStartsAloneRecordsThatItIsTheMainLine() throws Exception {
+    try (TestCluster cluster = cluster("cluster", "memory")) {
+      SeriesSummary lost = awaitChosen(startAndPut(cluster));
+      cluster.stop("n1");
+      FileTrees.delete(cluster.data("n1"));
+      startAndPut(cluster);
+      awaitAlarm(cluster, true);
+      cluster.stop("n1");
+      Files.move(archive.resolve(lost.series().name()), temp.resolve("moved"));
+      long revision = startAndPut(cluster);
+      Await.until("the decision", () -> !awaitChosen(revision).decision().getSide());
+    }
+  }
+
+  @Test
   void anEmptiedArchiveIsReportedAndGetsANewSnapshot() throws Exception {
     try (TestCluster cluster = cluster("cluster", "memory")) {
       SeriesSummary before = awaitChosen(startAndPut(cluster));

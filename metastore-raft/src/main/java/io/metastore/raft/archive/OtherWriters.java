@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A member's view of who else writes to its archive: the other members, other clusters, and copies
@@ -21,8 +22,8 @@ final class OtherWriters {
   private final Archiver.Source member;
   private final ArchiveAlarm alarm;
   private final Duration silence;
-  // The manifests of the other series, and since when, on the clock of System.nanoTime().
-  private List<BackupTarget.Entry> seen = List.of();
+  // The manifests of the other series, null before a check. Since when, by System.nanoTime().
+  private @Nullable List<BackupTarget.Entry> seen;
   private long seenNanos = System.nanoTime();
 
   OtherWriters(Location archive, Archiver.Source member, ArchiveAlarm alarm, Duration silence) {
@@ -95,7 +96,7 @@ final class OtherWriters {
 
   /** Leaves the checks to the member that writes now. */
   void handOver() {
-    seen = List.of();
+    seen = null;
     alarm.succeeded(ArchiveAlarm.Work.HISTORY);
   }
 }

@@ -147,13 +147,12 @@ final class ArchiveSnapshots implements SnapshotLayout {
   @Override
   public boolean removeOld(Instant now) {
     try {
-      long id = member.descent().getId();
       BackupException damage = null;
       boolean isMain = series == null || !series.decision().getSide();
       for (SeriesSummary one : SeriesSummary.in(archive, true).reversed()) {
         if (one.series().equals(series)
             || (isMain
-                && one.isOf(member.clusterId(), id)
+                && one.isOf(member.clusterId(), member.descent().getId())
                 && one.revision() <= member.views().state().revision())) {
           try {
             shorten(one.series(), now);

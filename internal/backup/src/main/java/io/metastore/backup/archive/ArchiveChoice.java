@@ -78,22 +78,23 @@ public record ArchiveChoice(
   }
 
   /**
-   * Records what the writer of a series finds later.
+   * Records what the writer of a series finds later, also for a drill that has ended before that.
    *
    * @param silent true if no other series has been written for the time of silence
    * @throws BackupException if a restore would not choose that series, once it has a snapshot
    */
   public void review(ArchiveSeries series, boolean silent) throws IOException {
     SeriesSummary own = named(series.name());
-    LineDecision last = own.decision();
-    boolean side = !line.contains(own);
-    var next = LineDecision.newBuilder().setSide(side);
-    if (side && silent && !last.getByPerson() && !outlasts(own)) {
-      series.record(last, next.addAllSilent(marks(ends::contains)));
-    } else if (side != last.getSide()) {
-      series.record(last, next);
+    for (SeriesSummary one : all) {
+      boolean side = !line.contains(one);
+      var next = LineDecision.newBuilder().setSide(side);
+      if (one.equals(own) && side && silent && !own.decision().getByPerson() && !outlasts(own)) {
+        series.record(own.decision(), next.addAllSilent(marks(ends::contains)));
+      } else if (side != one.decision().getSide() && (side || one.equals(own))) {
+        one.series().record(one.decision(), next);
+      }
     }
-    if (side || !end().equals(own)) {
+    if (!line.contains(own) || !end().equals(own)) {
       throw refusal(series.name() + " is a side branch; the main line ends with", ends);
     }
   }

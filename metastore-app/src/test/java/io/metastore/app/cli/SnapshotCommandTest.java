@@ -22,6 +22,7 @@ import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
 import io.metastore.core.message.Descent;
 import io.metastore.core.message.KeyValue;
+import io.metastore.core.message.LineDecision;
 import io.metastore.core.message.LogPosition;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
@@ -305,7 +306,13 @@ final class SnapshotCommandTest {
             .build();
     try (SeriesWriter writer =
         SeriesWriter.begin(
-            Location.of(archive), 1, Descent.getDefaultInstance(), 1, start, archive)) {
+            Location.of(archive),
+            1,
+            Descent.getDefaultInstance(),
+            1,
+            start,
+            archive,
+            LineDecision.getDefaultInstance())) {
       return archive.resolve(writer.series().name());
     }
   }
@@ -328,6 +335,22 @@ final class SnapshotCommandTest {
     assertEquals(0, run("snapshot", "restore", behind, data, "--storage=memory"), this::err);
     assertTrue(err().contains("Chosen series: " + behind), this::err);
     assertEquals(DATA, run("snapshot", "verify", archive), this::err);
+  }
+
+  @Test
+  void aPromotedSeriesIsRestoredAndTheOtherOneMayBeDeleted() throws Exception {
+    Path archive = Files.createDirectory(temp.resolve("archive"));
+    Path right = withSnapshot(series(archive, 1000, 6));
+    Path wrong = series(archive, 2000, 50);
+    String data = "--data-dir=" + temp.resolve("data");
+    assertRefused(DATA, "snapshot promote", "snapshot", "restore", archive, data);
+    assertRefused(DATA, "has no series other", "snapshot", "promote", archive, "other");
+    assertEquals(0, run("snapshot", "promote", archive, right), this::err);
+    assertEquals(0, run("snapshot", "verify", archive), this::err);
+    assertTrue(out().contains("Side branch, which you may delete"), this::out);
+    assertTrue(out().contains("its times: " + wrong), this::out);
+    assertEquals(0, run("snapshot", "restore", archive, data, "--storage=memory"), this::err);
+    assertTrue(err().contains("Chosen series: " + right), this::err);
   }
 
   @ParameterizedTest

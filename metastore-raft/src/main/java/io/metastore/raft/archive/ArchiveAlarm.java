@@ -67,8 +67,7 @@ final class ArchiveAlarm {
       FailureField.add(line.addKeyValue("part", work), cause)
           .log(
               switch (work) {
-                case HISTORY ->
-                    "a restore from the archive may not bring back this cluster; give each cluster an archive of its own";
+                case HISTORY -> "a restore from the archive may not bring back this cluster";
                 case REMOVAL -> "old files not removed from the archive; it is tried again";
                 case LOG, SNAPSHOT, PROGRESS ->
                     "archive cannot be written; clients are served, and it is tried again";

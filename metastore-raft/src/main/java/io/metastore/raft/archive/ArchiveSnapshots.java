@@ -153,11 +153,12 @@ final class ArchiveSnapshots implements SnapshotLayout {
   @Override
   public boolean removeOld(Instant now) {
     try {
-      long id = member.descent().getId();
       BackupException damage = null;
-      for (SeriesSummary one : SeriesSummary.readable(archive).reversed()) {
+      boolean isMain = series == null || !series.decision().getSide();
+      for (SeriesSummary one : SeriesSummary.in(archive, true).reversed()) {
         if (one.series().equals(series)
-            || (one.isOf(member.clusterId(), id)
+            || (isMain
+                && one.isOf(member.clusterId(), member.descent().getId())
                 && one.revision() <= member.views().state().revision())) {
           try {
             shorten(one.series(), now);

@@ -49,6 +49,7 @@ final class ArchiveHandoverTest {
 
   private final TaskScope scope = TaskScope.open("test");
   private final AtomicBoolean oldLeads = new AtomicBoolean(true);
+  private final AtomicBoolean hasLeader = new AtomicBoolean(true);
   private volatile boolean entryMissed;
   private volatile long unreadable;
   @TempDir private Path temp;
@@ -99,7 +100,8 @@ final class ArchiveHandoverTest {
     Archiver archiver =
         new Archiver(
             BackupPlan.archive(archive.toUri()).withLogInterval(interval),
-            new Archiver.Source("n" + first, 1, first, temp, log, store, leads::get),
+            new Archiver.Source(
+                "n" + first, 1, first, temp, log, store, leads::get, hasLeader::get),
             InstantSource.system(),
             NodeMetrics.NONE);
     archiver.start(scope);
@@ -147,6 +149,21 @@ final class ArchiveHandoverTest {
     old.finish();
     awaitArchived(start(1, oldLeads), 3);
     assertEquals(2, series.complete().orElseThrow().getIndex());
+  }
+
+  @Test
+  void aMemberWithoutALeaderArchivesItsEntriesAndThenFallsSilent() throws Exception {
+    old.finish();
+    oldLeads.set(false);
+    hasLeader.set(false);
+    apply(2, PUT);
+    Archiver survivor = start(1, oldLeads, Duration.ofSeconds(1));
+    awaitArchived(survivor, 2);
+    ArchiveSeries series = ArchiveSeries.in(Location.of(archive)).getFirst();
+    List<Location> manifests = series.files().manifests();
+    // The last look is due at once.
+    survivor.finish();
+    assertEquals(manifests, series.files().manifests());
   }
 
   @Test

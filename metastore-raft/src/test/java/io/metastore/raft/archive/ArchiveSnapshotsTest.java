@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.storage.StorageEngine;
+import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.SeriesSnapshots;
 import io.metastore.backup.archive.SeriesWriter;
@@ -15,6 +16,7 @@ import io.metastore.core.apply.StateMachine;
 import io.metastore.core.backup.store.StoreCheckpoints;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.Descent;
+import io.metastore.core.message.LineDecision;
 import io.metastore.core.message.LogPosition;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.Figures;
@@ -62,9 +64,11 @@ final class ArchiveSnapshotsTest {
   private ArchiveSeries series(long firstIndex, long... millis) throws IOException {
     var start =
         LogPosition.newBuilder().setIndex(firstIndex).setRevision(1).setTimeMillis(millis[0]);
-    try (var log =
-        SeriesWriter.begin(
-            Location.of(archive), 1, Descent.getDefaultInstance(), 1, start.build(), temp)) {
+    Location folder = Location.of(archive);
+    Descent descent = Descent.getDefaultInstance();
+    LineDecision decision =
+        ArchiveChoice.in(folder).decide(1, descent, ArchiveSeries.in(folder), Duration.ZERO);
+    try (var log = SeriesWriter.begin(folder, 1, descent, 1, start.build(), temp, decision)) {
       for (int i = 0; i < millis.length; i++) {
         var header =
             BackupHeader.newBuilder()
@@ -80,7 +84,8 @@ final class ArchiveSnapshotsTest {
   private ArchiveSnapshots layout(ArchiveSeries written) {
     return new ArchiveSnapshots(
         BackupPlan.archive(archive.toUri()).keepingFor(Duration.ofMillis(5)),
-        new Archiver.Source("n1", 1, 1, temp, index -> Optional.empty(), store, () -> true),
+        new Archiver.Source(
+            "n1", 1, 1, temp, index -> Optional.empty(), store, () -> true, () -> true),
         () -> Optional.of(written),
         new StoreCheckpoints(
             Nodes.provider("memory"), engine, temp, 1, InstantSource.system(), () -> {}),

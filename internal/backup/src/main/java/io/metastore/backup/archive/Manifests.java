@@ -1,5 +1,6 @@
 package io.metastore.backup.archive;
 
+import io.metastore.api.backup.ColdFileException;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.file.LogPiece;
 import io.metastore.backup.location.Location;
@@ -58,13 +59,22 @@ public record Manifests(List<Location> files, Map<Location, LogPiece> intact, Li
         }
       } catch (BackupException e) {
         faults.add(String.valueOf(e.getMessage()));
-      } catch (NoSuchFileException e) {
+      } catch (NoSuchFileException | ColdFileException e) {
         if (intact.isEmpty()) {
           throw e;
         }
       }
     }
     return new Manifests(files, intact, faults);
+  }
+
+  static void write(Location file, LogPieceHeader.Builder header, LogPosition end)
+      throws IOException {
+    try (var upload = file.write();
+        var manifest = new LogPiece.Writer(upload, header.build())) {
+      manifest.finish(end);
+      upload.complete();
+    }
   }
 
   /**
@@ -110,10 +120,12 @@ public record Manifests(List<Location> files, Map<Location, LogPiece> intact, Li
 
   /**
    * Removes those that a new manifest supersedes. The newest stays, in case that one is damaged.
+   * Without damage, the first stays too. So a slow copy of the archive finds one that it listed.
    */
   void removeUpTo(long index) {
     try {
-      for (Location file : files.subList(0, Math.max(0, files.size() - 1))) {
+      for (int i = faults.isEmpty() ? 1 : 0; i < files.size() - 1; i++) {
+        Location file = files.get(i);
         LogPiece read = intact.get(file);
         // A member of an earlier release may write its manifest again at any time.
         if (read == null

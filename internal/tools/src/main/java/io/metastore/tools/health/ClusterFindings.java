@@ -338,8 +338,8 @@ public final class ClusterFindings {
               false,
               "Member "
                   + name
-                  + " cannot write to the archive in time, or cannot delete its old files",
-              "Its log has the reason. Check --archive-dir, and that no other cluster uses it."));
+                  + " cannot write to the archive in time, cannot delete its old files, or writes a side branch",
+              "Its log has the reason. Check --archive-dir, and run `metastore snapshot verify`."));
     }
   }
 

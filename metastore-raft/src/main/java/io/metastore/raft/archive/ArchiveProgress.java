@@ -38,11 +38,11 @@ final class ArchiveProgress {
   /**
    * Raises the alarm if the log is overdue.
    *
-   * @param hasData false while the member has nothing to archive
+   * @param hasWork false while the member has nothing to archive
    */
-  void check(boolean hasData, long nowNanos) {
+  void check(boolean hasWork, long nowNanos) {
     Duration silence = Duration.ofNanos(nowNanos - sinceNanos);
-    if (!hasData) {
+    if (!hasWork) {
       sinceNanos = nowNanos;
     } else if (silence.compareTo(silenceMax) > 0 && !alarm.isFailing(ArchiveAlarm.Work.LOG)) {
       alarm.failed(

@@ -224,7 +224,10 @@ public final class Archiver {
     if (since != null && System.nanoTime() - since > silence.toNanos()) {
       alarm.failed(ArchiveAlarm.Work.LOG, new IOException(archive + " does not answer"));
     }
-    progress.check(member.views().state().appliedIndex() > 0, System.nanoTime());
+    // Without a leader the archive rests on purpose, and the status names the lost quorum.
+    boolean hasWork =
+        member.views().state().appliedIndex() > 0 && member.hasLeader().getAsBoolean();
+    progress.check(hasWork, System.nanoTime());
   }
 
   private void look(boolean last) throws InterruptedException {

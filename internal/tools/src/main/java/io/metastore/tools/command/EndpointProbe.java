@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,7 @@ record EndpointProbe(
     } catch (ExecutionException e) {
       throw new IOException(String.valueOf(e.getCause()), e);
     }
-    return urls.stream().distinct().map(probes::get).toList();
+    return urls.stream().distinct().map(url -> Objects.requireNonNull(probes.get(url))).toList();
   }
 
   private static EndpointProbe of(URI url, ConnectOptions options) throws IOException {

@@ -134,7 +134,7 @@ final class MainLineModelTest {
     Set<String> foreign = new HashSet<>();
     for (ArchiveSeries series : ArchiveSeries.in(archive)) {
       boolean ownPast = mainLine.containsKey(series) && cluster.hasIdsOf(mainLine.get(series));
-      if (!cluster.written.contains(series) && !(ownPast && cluster.equals(production))) {
+      if (!cluster.written.contains(series) && !(ownPast && mainLine.containsKey(cluster.series))) {
         foreign.addAll(target.namesIn(series));
       }
     }

@@ -102,8 +102,8 @@ final class OutagesIT {
       cluster.process("n2").kill();
       String lost = verdicts.awaitConsole(port, "critical", "no quorum: 1 of 3 voters answer");
       Verdicts.awaitLog(cluster, "WARN  " + lost);
-      String anonymous = Diagnosis.noQuorumOrElection("http://127.0.0.1:" + port).text();
-      String status = verdicts.awaitStatus(port, 2, authentication ? anonymous : lost);
+      String status = verdicts.awaitStatus(port, 2, lost);
+      assertTrue(status.contains("n2 does not answer (connection refused"), status);
       assertFalse(status.contains("remove") || status.contains("empty data"), status);
       assertTrue(
           verdicts.http(port, "/health?explain=true", "").text("summary").contains("quorum"));
@@ -162,8 +162,8 @@ final class OutagesIT {
       assertTrue(status.contains(remedy) && !status.contains("empty data"), status);
       Verdicts.awaitLog(
           cluster, verdicts.awaitConsole(minority, "critical", "1 of 3 voters answer, as n3 sees"));
-      verdicts.awaitStatus(
-          minority, 2, authentication ? "may have a quorum without this one" : "cut off from n3");
+      // Without a token, the command cannot ask the other side.
+      verdicts.awaitStatus(minority, 2, authentication ? "as n3 sees" : "cut off from n3");
 
       network.heal();
       verdicts.awaitHealthy(3);
@@ -260,14 +260,20 @@ final class OutagesIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"--json", "--user=root:secret"})
-  void commandsFailAtOnceAtAClosedPortOrInTls(String more) throws Exception {
+  void commandsFailEarlyAtAClosedPortOrInTls(String more) throws Exception {
     Authority authority = new Authority(folder, "ca");
     Authority other = new Authority(folder, "other");
     KeyFiles server = authority.member("server");
     KeyFiles client = authority.client("client");
     int port = FreePorts.next();
     String url = "https://127.0.0.1:" + port;
-    assertFailsAtOnce("the port is closed. Start", url, authority, client, more);
+    // Only a command that gives up before its timeout has the remedy in its message.
+    Command closed = Command.inThisJvm("put", "k", "v", "--endpoints=127.0.0.1:" + port, more);
+    assertEquals(7, closed.exitCode(), closed::toString);
+    assertTrue(closed.errors().contains("the port is closed. Start"), closed::toString);
+    closed = Command.inThisJvm("status", "--endpoints=127.0.0.1:" + port, more);
+    assertEquals(2, closed.exitCode(), closed::toString);
+    assertTrue(closed.output().contains("the port is closed. Start"), closed::toString);
     String[] flags =
         with(
             "--listen-client-urls=" + url,

@@ -9,6 +9,7 @@ import io.metastore.api.error.UnavailableException;
 import io.metastore.core.task.Failures;
 import io.metastore.protocol.Diagnosis;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,17 +17,21 @@ import java.util.stream.Collectors;
 
 /**
  * Client for the command line. A program waits for a server that restarts. A command does so only
- * after it has reached a server. Until then its calls fail at once if each endpoint has a closed
- * port or fails in TLS, because that is usually a mistake in the command.
+ * after it has reached a server. Until then its calls fail early if each endpoint has a closed port
+ * or fails in TLS, because that is usually a mistake in the command.
  */
 public final class CommandClient {
   private CommandClient() {}
 
-  /** Connects as {@link Metastore#connect(ConnectOptions)} does. */
-  public static Metastore connect(ConnectOptions options) {
+  /**
+   * Connects as {@link Metastore#connect(ConnectOptions)} does.
+   *
+   * @param startWait time for which a closed port may be that of a server that is starting
+   */
+  public static Metastore connect(ConnectOptions options, Duration startWait) {
     RemoteSetup setup = RemoteSetup.of(options);
     GrpcPort port = new GrpcPort(setup);
-    port.failFast();
+    port.failFast(startWait);
     return GrpcProvider.over(port, setup);
   }
 

@@ -67,6 +67,8 @@ final class EndpointFailover {
   private int next;
   // For a command that no server has answered yet: the endpoints that waiting would not mend.
   private @Nullable Map<URI, Throwable> hopeless;
+  // The time until which such a command waits at a closed port.
+  private long startWaitEndNanos;
 
   EndpointFailover(ClusterConnection connection, EndpointList endpoints, Duration requestTimeout) {
     this.connection = connection;
@@ -94,9 +96,14 @@ final class EndpointFailover {
     return outage.cause();
   }
 
-  /** Makes calls fail as soon as each endpoint has a definite obstacle, until a server answers. */
-  void failFast() {
+  /**
+   * Makes calls fail as soon as each endpoint has a definite obstacle, until a server answers.
+   *
+   * @param startWait time before which a closed port does not count
+   */
+  void failFast(Duration startWait) {
     hopeless = new HashMap<>();
+    startWaitEndNanos = System.nanoTime() + startWait.toNanos();
   }
 
   /** Records that a server has answered. From then on, calls wait for a server that restarts. */
@@ -109,7 +116,10 @@ final class EndpointFailover {
     if (failures == null) {
       return;
     }
-    failures.compute(endpoint.url(), (url, old) -> Obstacle.of(cause).isDefinite() ? cause : null);
+    Obstacle obstacle = Obstacle.of(cause);
+    boolean definite =
+        System.nanoTime() - startWaitEndNanos < 0 ? obstacle.isOfTls() : obstacle.isDefinite();
+    failures.compute(endpoint.url(), (url, old) -> definite ? cause : null);
     if (failures.keySet().containsAll(endpoints.urls())) {
       var failure = CommandClient.unreachable(endpoints.urls(), failures);
       List.copyOf(traffic).forEach(each -> each.giveUp(failure));

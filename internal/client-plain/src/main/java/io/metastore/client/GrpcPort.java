@@ -30,9 +30,9 @@ final class GrpcPort implements StorePort, AutoCloseable {
   }
 
   /** See {@link EndpointFailover#failFast}. To be called before the first call. */
-  void failFast() {
+  void failFast(Duration startWait) {
     ClusterConnection connection = guard.connection();
-    connection.execute(connection.failover()::failFast);
+    connection.execute(() -> connection.failover().failFast(startWait));
   }
 
   /** Returns the URLs of the present endpoints. */

@@ -181,8 +181,9 @@ public final class RemoteCluster implements AutoCloseable {
     private final long started = System.nanoTime();
     private long reported = started;
     private int logins;
-    // Failures in a row that waiting does not mend, such as a closed port.
-    private int definite;
+    // Failures of TLS in a row, which waiting does not mend. A closed port may open soon.
+    private int ofTls;
+    private boolean closedPortReported;
 
     /** Prepares the next attempt. Throws if there is no point in one. */
     void failed(Status status) throws IOException, InterruptedException {
@@ -191,9 +192,10 @@ public final class RemoteCluster implements AutoCloseable {
         return;
       }
       long now = System.nanoTime();
-      definite = Obstacle.of(status.getCause()).isDefinite() ? definite + 1 : 0;
+      Obstacle obstacle = Obstacle.of(status.getCause());
+      ofTls = obstacle.isOfTls() ? ofTls + 1 : 0;
       boolean hopeless =
-          definite >= options.endpoints().size() || now - started > FIRST_ANSWER.toNanos();
+          ofTls >= options.endpoints().size() || now - started > FIRST_ANSWER.toNanos();
       if (!isTransient(status) || (!answered && hopeless)) {
         throw new ClusterException(
             "the "
@@ -205,7 +207,9 @@ public final class RemoteCluster implements AutoCloseable {
                 + (wantsLogin(status) ? "; it needs a user with the role root" : ""),
             code(status));
       }
-      if (now - reported > REPORT_NANOS) {
+      boolean closed = !answered && obstacle == Obstacle.CLOSED_PORT;
+      if (now - reported > REPORT_NANOS || (closed && !closedPortReported)) {
+        closedPortReported |= closed;
         reported = now;
         notices.accept("The " + name + " does not answer, waiting: " + RemoteMember.reason(status));
       }

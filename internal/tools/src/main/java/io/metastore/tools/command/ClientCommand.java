@@ -6,6 +6,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.client.CommandClient;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.context.AccessFlags;
+import io.metastore.tools.context.ClusterAccess;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.CommandOutput;
 import io.metastore.tools.terminal.OutputRow;
@@ -14,6 +15,7 @@ import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -33,6 +35,9 @@ import picocli.CommandLine.Spec;
  * and inherit its flags.
  */
 abstract class ClientCommand implements Callable<Integer> {
+  /** Time for a server that a script has just started to open its port. */
+  private static final Duration START_WAIT = Duration.ofSeconds(2);
+
   @Spec private @Nullable CommandSpec spec;
   @Mixin private AccessFlags access = new AccessFlags();
 
@@ -55,6 +60,7 @@ abstract class ClientCommand implements Callable<Integer> {
   private @Nullable CommandOutput output;
   private @Nullable ClusterSurvey survey;
   private String endpoints = "";
+  private boolean patient;
 
   /** Work without a cluster, which returns the exit code. */
   @FunctionalInterface
@@ -73,7 +79,7 @@ abstract class ClientCommand implements Callable<Integer> {
       order = 108,
       scope = ScopeType.INHERIT,
       paramLabel = "<duration>",
-      description = "Time limit of each request. Default: 7s")
+      description = "Time limit of each request. Default: 7s, and 2s at a closed port")
   final void timeout(@Nullable String value) {
     access.set("command-timeout", value);
   }
@@ -142,14 +148,22 @@ abstract class ClientCommand implements Callable<Integer> {
     return failure.exitCode();
   }
 
+  /** Makes the command wait at a closed port for its whole timeout, as with an explicit one. */
+  final void bePatient() {
+    patient = true;
+  }
+
   /** Runs work with a connection, prints its failure, and returns the exit code. */
   final int connected(ClusterWork work) throws IOException {
     return locally(
         () -> {
-          ConnectOptions options = access.resolve(streams()).connection(streams());
+          ClusterAccess cluster = access.resolve(streams());
+          ConnectOptions options = cluster.connection(streams());
+          boolean waits = patient || cluster.get("command-timeout").isPresent();
+          Duration startWait = waits ? options.requestTimeout() : START_WAIT;
           endpoints =
               options.endpoints().stream().map(URI::toString).collect(Collectors.joining(","));
-          try (Metastore store = CommandClient.connect(options);
+          try (Metastore store = CommandClient.connect(options, startWait);
               OverviewClient reports = new OverviewClient(options)) {
             survey = new ClusterSurvey(store, reports, options);
             return work.run(store);

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * A cluster as a client finds it. A member is up if it answers the client or the reporting member
  * (ADR 100).
  *
- * @param members the results of the client's own calls of {@code Status}, which etcd answers too
+ * @param members the results of the client's own calls of {@code Status}, which etcd answers too.
+ *     Empty if the client could not log in
  * @param overview the report of one member. That of etcd has no members. Null if none has come
  * @param endpoints the URLs that the user has named
  */
@@ -87,7 +88,9 @@ record ClientView(
   }
 
   private List<Entry> entries() {
-    return members.keySet().stream().map(this::entry).toList();
+    return members.isEmpty() && overview != null
+        ? overview.getMembersList()
+        : members.keySet().stream().map(this::entry).toList();
   }
 
   private Optional<Entry> reported(long id) {

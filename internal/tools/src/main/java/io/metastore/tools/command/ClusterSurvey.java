@@ -54,7 +54,7 @@ record ClusterSurvey(Metastore store, OverviewClient overview, ConnectOptions op
       if (ClusterFailures.exitCode(e.code()) == ExitCodes.DENIED) {
         throw e;
       }
-      return new ClusterHealth(ClientView.EMPTY, whyNoMembers(e));
+      return withoutMemberList(e);
     }
   }
 
@@ -134,11 +134,24 @@ record ClusterSurvey(Metastore store, OverviewClient overview, ConnectOptions op
         .formatted(endpoints(), ClusterFailures.reason(e));
   }
 
-  private List<String> whyNoMembers(MetastoreException e) throws IOException, InterruptedException {
+  /** Judges a cluster that has not listed its members, usually because a login needs a quorum. */
+  private ClusterHealth withoutMemberList(MetastoreException e)
+      throws IOException, InterruptedException {
     if (CommandClient.isUnreachable(e)) {
-      return List.of(ClusterFailures.reason(e));
+      return new ClusterHealth(ClientView.EMPTY, List.of(ClusterFailures.reason(e)));
     }
     List<EndpointProbe> probes = EndpointProbe.of(options.endpoints(), brief());
+    List<URI> answering =
+        probes.stream().filter(each -> each.unreachable() == null).map(EndpointProbe::url).toList();
+    ClusterReport report = overview.clusterByPassword(answering).orElse(null);
+    if (report == null) {
+      return new ClusterHealth(ClientView.EMPTY, whyNoMembers(e, probes));
+    }
+    ClientView view = new ClientView(Map.of(), report, List.of(), options.endpoints());
+    return new ClusterHealth(view, view.knowsLeader() ? List.of(failedRead(e)) : List.of());
+  }
+
+  private List<String> whyNoMembers(MetastoreException e, List<EndpointProbe> probes) {
     List<String> problems = new ArrayList<>();
     String leaderless =
         probes.stream()

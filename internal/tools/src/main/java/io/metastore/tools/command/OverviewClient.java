@@ -5,6 +5,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.client.RemoteMember;
 import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.OverviewRequest;
@@ -62,6 +63,29 @@ final class OverviewClient implements AutoCloseable {
         : report;
   }
 
+  /**
+   * Returns the same without a login, which needs a quorum.
+   *
+   * @param endpoints those that have just answered
+   * @return empty if only etcd and earlier releases answer
+   * @throws MetastoreException if the password is wrong
+   */
+  Optional<ClusterReport> clusterByPassword(List<URI> endpoints) throws IOException {
+    Duration timeout = options.requestTimeout().plus(SILENCE);
+    for (URI endpoint : endpoints) {
+      try (RemoteMember asked = RemoteMember.open(endpoint, options)) {
+        asked.sendPassword();
+        return Optional.of(
+            asked.call(ToolCalls.CLUSTER, OverviewRequest.getDefaultInstance(), timeout));
+      } catch (StatusRuntimeException e) {
+        if (code(e.getStatus()) == ErrorCode.AUTH_FAILED) {
+          throw MetastoreException.of(ErrorCode.AUTH_FAILED);
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
   private <R extends Message> Optional<R> read(
       Call<OverviewRequest, R> method,
       List<URI> endpoints,
@@ -96,9 +120,12 @@ final class OverviewClient implements AutoCloseable {
     return status.getCode() == Status.Code.UNIMPLEMENTED;
   }
 
+  private static ErrorCode code(Status status) {
+    return ErrorCode.ofText(String.valueOf(status.getDescription()));
+  }
+
   private static boolean isDenied(Status status) {
-    return ClusterFailures.exitCode(ErrorCode.ofText(String.valueOf(status.getDescription())))
-        == ExitCodes.DENIED;
+    return ClusterFailures.exitCode(code(status)) == ExitCodes.DENIED;
   }
 
   private static CommandFailure explain(Map<URI, Status> failures) {

@@ -9,6 +9,7 @@ import io.metastore.core.message.MemberReport;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.protocol.Diagnosis;
 import io.metastore.protocol.DiskAlarmIds;
+import io.metastore.protocol.FenceAlarm;
 import io.metastore.protocol.StatusTexts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -193,6 +194,13 @@ public final class ClusterFindings {
         Diagnosis full = Diagnosis.fullDisk();
         return new Finding(true, "Member " + name(entry) + ": " + full.cause(), full.remedy());
       }
+    }
+    if (alarm.getAlarm() == AlarmType.CORRUPT && alarm.getMemberID() == FenceAlarm.ID) {
+      return new Finding(
+          true,
+          "A migration has fenced this cluster, so it refuses changes",
+          "Its data is intact. Use the new cluster. To abort a migration whose new cluster has"
+              + " taken no writes, run metastore migrate --unfence.");
     }
     String summary =
         "Alarm %s (id %s): ".formatted(alarm.getAlarm(), Long.toHexString(alarm.getMemberID()));

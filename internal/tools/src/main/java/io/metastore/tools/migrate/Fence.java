@@ -6,6 +6,7 @@ import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AlarmRequest.AlarmAction;
 import io.metastore.core.message.AlarmType;
 import io.metastore.protocol.Call;
+import io.metastore.protocol.FenceAlarm;
 import java.io.IOException;
 import java.net.URI;
 
@@ -16,13 +17,10 @@ import java.net.URI;
  * <p>The alarm names a member that does not exist, so that it is told from a real one.
  */
 record Fence(RemoteCluster cluster) {
-  /** The letters "MIGRATE" as a number. */
-  private static final long MEMBER = 0x4d_49_47_52_41_54_45L;
-
   /** Raises the fence. Returns the last revision of the cluster. */
   long raise() throws IOException, InterruptedException {
     for (AlarmMember alarm : alarms()) {
-      if (alarm.getAlarm() == AlarmType.CORRUPT && alarm.getMemberID() != MEMBER) {
+      if (alarm.getAlarm() == AlarmType.CORRUPT && alarm.getMemberID() != FenceAlarm.ID) {
         throw new MigrationException(
             "the source has a CORRUPT alarm: its members have different data; repair it first");
       }
@@ -48,7 +46,7 @@ record Fence(RemoteCluster cluster) {
         Call.ALARM,
         AlarmRequest.newBuilder()
             .setAction(action)
-            .setMemberID(MEMBER)
+            .setMemberID(FenceAlarm.ID)
             .setAlarm(AlarmType.CORRUPT)
             .build());
   }

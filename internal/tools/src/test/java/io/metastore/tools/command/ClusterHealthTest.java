@@ -173,6 +173,16 @@ final class ClusterHealthTest {
   }
 
   @Test
+  void theFenceOfAMigrationIsNoDamage() {
+    StatusReport fenced = reporting("memberID:21754143878239301 alarm:CORRUPT");
+    ClusterHealth health = judge(Map.of(listed(1), fenced), OF_ETCD);
+    String json = health.row().json();
+    assertEquals(Level.CRITICAL, health.level());
+    assertTrue(json.contains("A migration has fenced"), json);
+    assertFalse(json.contains("damaged") || json.contains("replace"), json);
+  }
+
+  @Test
   void aLateReportAloneIsNoPartition() {
     Map<ClusterMember, StatusReport> members =
         Map.of(listed(1), answer(1, 1, "3.7.1"), listed(2), answer(1, 1, "3.7.1"));

@@ -81,7 +81,7 @@ export async function send(url, options = {}) {
     if (pending && REPORTS.test(url)) return await request(url, options, basic(pending));
     if (pending) await fetchToken(pending);
   } catch (error) {
-    if (hasStatus(error, 400)) pending = undefined; // the password has changed
+    if (hasStatus(error, 400) || hasStatus(error, 401)) pending = undefined; // the password has changed
     throw error;
   }
   const token = sessionStorage.getItem(TOKEN);
@@ -189,7 +189,10 @@ export async function logIn(name, password) {
     await fetchToken(login, { 'grpc-metadata-hasleader': 'true' });
   } catch (error) {
     if (!(hasStatus(error, 503) || hasStatus(error, 504)) || name.includes(':')) throw error;
-    await request('../session', {}, basic(login));
+    await request('../session', {}, basic(login)).catch((refusal) => {
+      // As for a login with a leader: the advice for the status 401 is to sign in.
+      throw hasStatus(refusal, 401) ? new Refusal(400, refusal.message) : refusal;
+    });
     dropToken();
     pending = login;
   }

@@ -1,0 +1,50 @@
+package io.metastore.app;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.testkit.network.FreePorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Commands that a script runs before its server has opened the port. */
+final class StartingServerIT {
+  @TempDir private Path folder;
+
+  private static FutureTask<Command> begin(String command) {
+    FutureTask<Command> run =
+        new FutureTask<>(() -> Command.inThisJvm((Object[]) command.split(" ", -1)));
+    Thread.ofVirtual().start(run);
+    return run;
+  }
+
+  @Test
+  void aCommandWithAnExplicitTimeoutWaitsForTheServer() throws Exception {
+    int port = FreePorts.next();
+    FutureTask<Command> put = begin("put k v --command-timeout=2m --endpoints=127.0.0.1:" + port);
+    assertThrows(TimeoutException.class, () -> put.get(4, TimeUnit.SECONDS));
+    try (ServerProcess server = ServerProcess.launch(folder, port, Map.of(), "--storage=memory")) {
+      server.awaitServing();
+      assertEquals(0, put.get().exitCode(), put.get()::toString);
+    }
+  }
+
+  @Test
+  void aHookAndAMigrationWaitWithoutAFlag() throws Exception {
+    String closed = "http://127.0.0.1:" + FreePorts.next();
+    long began = System.nanoTime();
+    FutureTask<Command> fence = begin("migrate --fence --from=" + closed);
+    Command keep = begin("member keep n1 --yes --endpoints=" + closed).get();
+    assertTrue(System.nanoTime() - began >= Duration.ofSeconds(6).toNanos(), keep::toString);
+    assertTrue(keep.errors().contains("the port is closed"), keep::toString);
+    String said = fence.get().output() + fence.get().errors();
+    assertTrue(said.contains("waiting: connection refused"), said);
+  }
+}

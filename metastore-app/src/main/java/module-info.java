@@ -38,6 +38,7 @@ module io.metastore.app {
   requires jdk.management;
   requires jdk.naming.dns;
   requires jdk.net;
+  requires java.logging;
   requires jul.to.slf4j;
   requires org.jose4j;
   requires org.slf4j;

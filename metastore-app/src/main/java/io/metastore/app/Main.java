@@ -6,6 +6,8 @@ import io.metastore.core.tls.ServerNames;
 import io.metastore.tools.terminal.StandardStreams;
 import java.security.Security;
 import java.util.Locale;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 /** Entry point of the program {@code metastore}. */
 public final class Main {
@@ -22,6 +24,9 @@ public final class Main {
   /** Seconds for which the JDK remembers that a host has no address. */
   private static final String NO_ADDRESS_SECONDS = "1";
 
+  /** Kept in a field, because the JDK forgets the level of a logger that nothing refers to. */
+  private static final Logger GRPC = Logger.getLogger("io.grpc");
+
   private Main() {}
 
   /** Runs one command and ends the process with its exit code. */
@@ -30,6 +35,8 @@ public final class Main {
     Security.setProperty("networkaddress.cache.ttl", ADDRESS_SECONDS);
     Security.setProperty("networkaddress.cache.negative.ttl", NO_ADDRESS_SECONDS);
     ServerNames.ignoreRequestedNames();
+    // gRPC would warn of each failed attempt to resolve a name. A command reports that itself.
+    GRPC.setLevel(Level.SEVERE);
     // Numbers in messages have the same format in every locale.
     Locale.setDefault(Locale.ROOT);
     System.exit(run(args));

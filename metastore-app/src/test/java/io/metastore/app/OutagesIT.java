@@ -224,6 +224,15 @@ final class OutagesIT {
   }
 
   @Test
+  void firstMemberOfANewClusterLogsTheAddressOfAMissingOne() throws Exception {
+    try (ServerProcesses cluster = ServerProcesses.plan(folder, List.of("n1", "n2"))) {
+      cluster.launch("n1", SMALL);
+      String address = cluster.peerUrl("n2").replace("http://", "");
+      Verdicts.awaitLog(cluster, "check the network to " + address);
+    }
+  }
+
+  @Test
   void membersThatOnlyTheCommandCannotReachAreUp() throws Exception {
     try (ServerProcesses cluster = ServerProcesses.plan(folder, List.of("n1", "n2"))) {
       for (String name : cluster.names()) {
@@ -291,6 +300,9 @@ final class OutagesIT {
       member.awaitLine("files for TLS have changed");
       assertFailsAtOnce("trusted authority. Give --cacert", url, other, client, more);
       assertFailsAtOnce("Give --cert and --key", url, authority, other.client("guest"), more);
+      Command plain =
+          Command.inThisJvm("get", "k", "--endpoints=127.0.0.1:" + port, "--command-timeout=2m");
+      assertTrue(plain.errors().contains("use https://. Give --cacert"), plain::toString);
     }
   }
 

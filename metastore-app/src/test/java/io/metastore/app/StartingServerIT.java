@@ -1,10 +1,12 @@
 package io.metastore.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.testkit.network.FreePorts;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -34,6 +36,18 @@ final class StartingServerIT {
       server.awaitServing();
       assertEquals(0, put.get().exitCode(), put.get()::toString);
     }
+  }
+
+  @Test
+  void aHostWithoutAnAddressShowsNoLogOfGrpc() throws Exception {
+    Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost\n");
+    Command get =
+        Command.run(
+            folder,
+            Map.of("METASTORE_JAVA_CLIENT_OPTS", "-Djdk.net.hosts.file=" + hosts),
+            Command.metastore("get", "k", "--endpoints=n1.invalid:1", "--command-timeout=3s"));
+    assertEquals(7, get.exitCode(), get::toString);
+    assertFalse(get.errors().contains("io.grpc"), get::toString);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.metastore.client;
 
+import io.grpc.Status;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
 import io.metastore.api.RemoteSetup;
@@ -8,6 +9,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.core.task.Failures;
 import io.metastore.protocol.Diagnosis;
+import io.metastore.protocol.Obstacle;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -40,15 +42,20 @@ public final class CommandClient {
     return Failures.chain(failure).anyMatch(Unreachable.class::isInstance);
   }
 
+  /** Returns why there is no connection to an endpoint, with the remedy. */
+  public static Diagnosis diagnose(URI endpoint, Status failure) {
+    String reason = RemoteMember.reason(failure);
+    // The reason itself advises https:// if a server needs TLS. That also takes the server's CA.
+    Obstacle obstacle =
+        reason.equals(MissingTls.REFUSAL) ? Obstacle.UNTRUSTED : Obstacle.of(failure.getCause());
+    return new Diagnosis(endpoint + ": " + reason, Diagnosis.forCommand(obstacle));
+  }
+
   /** Returns the failure of calls for which each endpoint has failed. */
-  static MetastoreException unreachable(List<URI> endpoints, Map<URI, Throwable> failures) {
+  static MetastoreException unreachable(List<URI> endpoints, Map<URI, Diagnosis> failures) {
     String message =
         endpoints.stream()
-            .map(
-                url ->
-                    Diagnosis.unreachableEndpoint(
-                        url.toString(), Objects.requireNonNull(failures.get(url))))
-            .map(Diagnosis::text)
+            .map(url -> Objects.requireNonNull(failures.get(url)).text())
             .distinct()
             .collect(Collectors.joining(" "));
     return Failures.withCause(

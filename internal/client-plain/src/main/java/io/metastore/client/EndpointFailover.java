@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberListResponse;
+import io.metastore.protocol.Diagnosis;
 import io.metastore.protocol.Obstacle;
 import java.net.URI;
 import java.time.Duration;
@@ -66,7 +67,7 @@ final class EndpointFailover {
   // Index of the endpoint that the search probes next.
   private int next;
   // For a command that no server has answered yet: the endpoints that waiting would not mend.
-  private @Nullable Map<URI, Throwable> hopeless;
+  private @Nullable Map<URI, Diagnosis> hopeless;
   // The time until which such a command waits at a closed port.
   private long startWaitEndNanos;
 
@@ -111,15 +112,18 @@ final class EndpointFailover {
     hopeless = null;
   }
 
-  private void giveUpIfHopeless(EndpointChannel endpoint, @Nullable Throwable cause) {
-    Map<URI, Throwable> failures = hopeless;
+  private void giveUpIfHopeless(EndpointChannel endpoint, Status status) {
+    Map<URI, Diagnosis> failures = hopeless;
     if (failures == null) {
       return;
     }
-    Obstacle obstacle = Obstacle.of(cause);
+    Obstacle obstacle = Obstacle.of(status.getCause());
     boolean definite =
-        System.nanoTime() - startWaitEndNanos < 0 ? obstacle.isOfTls() : obstacle.isDefinite();
-    failures.compute(endpoint.url(), (url, old) -> definite ? cause : null);
+        MissingTls.REFUSAL.equals(status.getDescription())
+            || obstacle.isOfTls()
+            || (obstacle.isDefinite() && System.nanoTime() - startWaitEndNanos >= 0);
+    failures.compute(
+        endpoint.url(), (url, old) -> definite ? CommandClient.diagnose(url, status) : null);
     if (failures.keySet().containsAll(endpoints.urls())) {
       var failure = CommandClient.unreachable(endpoints.urls(), failures);
       List.copyOf(traffic).forEach(each -> each.giveUp(failure));
@@ -224,7 +228,7 @@ final class EndpointFailover {
 
   private void failed(EndpointChannel endpoint, Status status) {
     outage.failed(endpoint.describe(status), status.getCause());
-    giveUpIfHopeless(endpoint, status.getCause());
+    giveUpIfHopeless(endpoint, status);
     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED
         && endpoint.isTrusted()
         && endpoint.isConnected()

@@ -66,7 +66,7 @@ public record Diagnosis(String cause, String remedy) {
         cause,
         "Start it, or check the network to "
             + peerUrls
-            + "."
+            + (obstacle == Obstacle.SILENCE ? ". If it hangs, restart it." : ".")
             + (hasQuorum
                 ? " If its disk is lost, start it with an empty data directory: see \"Replace a"
                     + " member\" in troubleshooting.md."
@@ -98,12 +98,6 @@ public record Diagnosis(String cause, String remedy) {
       case MISFIT ->
           "The other members' logs name the difference. Check what runs at " + peerUrls + ".";
     };
-  }
-
-  /** Returns the diagnosis of an endpoint with which a command has no connection. */
-  public static Diagnosis unreachableEndpoint(String endpoint, Throwable failure) {
-    return new Diagnosis(
-        endpoint + ": " + Obstacle.describe(failure), forCommand(Obstacle.of(failure)));
   }
 
   /** Returns the remedy for a command that has no connection to a server. */

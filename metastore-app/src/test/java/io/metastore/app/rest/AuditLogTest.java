@@ -145,7 +145,10 @@ final class AuditLogTest {
     server.send("GET", "/kv/w?watch", eve);
     for (String login : List.of("eve:quiet", "secret:quiet", "bot:")) {
       String encoded = Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
-      server.send("GET", "/events", "authorization", "Basic " + encoded);
+      var refusal = server.send("GET", "/events", "authorization", "Basic " + encoded);
+      assertEquals(401, refusal.status());
+      // The scheme Basic would make a browser ask for a password.
+      assertEquals("Bearer", refusal.header("www-authenticate"));
     }
 
     awaitLine("'RoleGrantPermission','key':'a','outcome':'ok','role':'root','permission':'READ'");

@@ -181,9 +181,18 @@ public final class OutageLog {
     Optional<Member> member = cluster.listed().apply(id);
     return Diagnosis.silentMember(
         member.map(Member::getName).filter(own -> !own.isEmpty()).orElse(MemberIds.hex(id)),
-        member.map(own -> String.join(", ", own.getPeerURLsList())).orElse("its peer URL"),
+        member.map(own -> String.join(", ", own.getPeerURLsList())).orElseGet(() -> address(id)),
         obstacle,
         hasQuorum);
+  }
+
+  /** A new cluster has no member list before its first leader. Its log has no schemes of URLs. */
+  private String address(long id) {
+    return cluster.voters().get().stream()
+        .filter(voter -> voter.getID() == id)
+        .map(voter -> voter.getPeerURLs(0).replace("http://", ""))
+        .findAny()
+        .orElse("its peer URL");
   }
 
   private void warn(Diagnosis diagnosis) {

@@ -113,8 +113,8 @@ final class ClusterHealth {
     notes.forEach(note -> out.line("Note: " + note));
     if (!members.isEmpty()) {
       out.line("");
+      out.table(memberRows(false).stream());
     }
-    out.table(memberRows(false).stream());
   }
 
   private static boolean isReplica(Entry entry) {

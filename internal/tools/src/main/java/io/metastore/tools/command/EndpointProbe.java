@@ -3,13 +3,13 @@ package io.metastore.tools.command;
 import io.grpc.StatusRuntimeException;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.client.CommandClient;
 import io.metastore.client.RemoteMember;
 import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.message.MemberListResponse;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.Call;
 import io.metastore.protocol.Diagnosis;
-import io.metastore.protocol.Obstacle;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
@@ -61,15 +61,8 @@ record EndpointProbe(
     } catch (StatusRuntimeException e) {
       ErrorCode code = ErrorCode.ofText(String.valueOf(e.getStatus().getDescription()));
       return code == ErrorCode.OTHER
-          ? new EndpointProbe(url, false, null, unreachable(url, e))
+          ? new EndpointProbe(url, false, null, CommandClient.diagnose(url, e.getStatus()))
           : new EndpointProbe(url, code == ErrorCode.NO_LEADER, null, null);
     }
-  }
-
-  private static Diagnosis unreachable(URI url, StatusRuntimeException failure) {
-    String reason = RemoteMember.reason(failure.getStatus());
-    // The client advises https:// itself if a server needs TLS. That also takes the server's CA.
-    Obstacle obstacle = reason.endsWith("https://") ? Obstacle.UNTRUSTED : Obstacle.of(failure);
-    return new Diagnosis(url + ": " + reason, Diagnosis.forCommand(obstacle));
   }
 }

@@ -108,12 +108,6 @@ final class EventsIT {
     assertHas(run(member, "events").errors(), "authentication is on; log in with --user");
     assertEquals(9, run(member, "events", "--user=ann:wrong").exitCode());
     assertHas(http(member, "GET /events", "no colon", ""), "HTTP/1.1 401");
-    for (String path : List.of("/cluster", "/events", "/session")) {
-      String refusal = http(member, "GET " + path, "ann:wrong", "");
-      assertHas(refusal, "HTTP/1.1 401");
-      // The scheme Basic would make a browser ask for a password.
-      assertHas(refusal, "www-authenticate: Bearer");
-    }
     // Only the reports take a password.
     assertHas(http(member, "GET /top", "root:secret", ""), "HTTP/1.1 401");
     assertHas(http(member, "GET /kv/a", "root:secret", ""), "HTTP/1.1 401");

@@ -39,6 +39,20 @@ final class ClusterFindingsTest {
         .all().stream().map(ClusterFindings.Finding::summary).toList();
   }
 
+  private static boolean advisesAReplacement(ClusterReport.Builder cluster) {
+    return new ClusterFindings(cluster.build())
+        .all().stream().anyMatch(found -> found.remedy().contains("empty data directory"));
+  }
+
+  @Test
+  void onlyAQuorumCanGiveAMemberItsDataBack() {
+    assertEquals(
+        List.of(true, false),
+        List.of(
+            advisesAReplacement(cluster(member(1, 1, 1, 1), member(2, 1, 1, 1), silent(3))),
+            advisesAReplacement(cluster(member(1, 0, 1, 1), silent(2), silent(3)))));
+  }
+
   @Test
   void theNewestTermNamesTheLeaderAndAMemberWithoutReportsIsNoProblem() {
     ClusterReport.Builder cluster =

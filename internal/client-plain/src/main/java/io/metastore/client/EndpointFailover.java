@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberListResponse;
+import io.metastore.protocol.Diagnosis;
 import io.metastore.protocol.Obstacle;
 import java.net.URI;
 import java.time.Duration;
@@ -66,7 +67,9 @@ final class EndpointFailover {
   // Index of the endpoint that the search probes next.
   private int next;
   // For a command that no server has answered yet: the endpoints that waiting would not mend.
-  private @Nullable Map<URI, Throwable> hopeless;
+  private @Nullable Map<URI, Diagnosis> hopeless;
+  // The time until which such a command waits at a closed port.
+  private long startWaitEndNanos;
 
   EndpointFailover(ClusterConnection connection, EndpointList endpoints, Duration requestTimeout) {
     this.connection = connection;
@@ -94,9 +97,14 @@ final class EndpointFailover {
     return outage.cause();
   }
 
-  /** Makes calls fail as soon as each endpoint has a definite obstacle, until a server answers. */
-  void failFast() {
+  /**
+   * Makes calls fail as soon as each endpoint has a definite obstacle, until a server answers.
+   *
+   * @param startWait time before which a closed port does not count
+   */
+  void failFast(Duration startWait) {
     hopeless = new HashMap<>();
+    startWaitEndNanos = System.nanoTime() + startWait.toNanos();
   }
 
   /** Records that a server has answered. From then on, calls wait for a server that restarts. */
@@ -104,12 +112,18 @@ final class EndpointFailover {
     hopeless = null;
   }
 
-  private void giveUpIfHopeless(EndpointChannel endpoint, @Nullable Throwable cause) {
-    Map<URI, Throwable> failures = hopeless;
+  private void giveUpIfHopeless(EndpointChannel endpoint, Status status) {
+    Map<URI, Diagnosis> failures = hopeless;
     if (failures == null) {
       return;
     }
-    failures.compute(endpoint.url(), (url, old) -> Obstacle.of(cause).isDefinite() ? cause : null);
+    Obstacle obstacle = Obstacle.of(status.getCause());
+    boolean definite =
+        MissingTls.REFUSAL.equals(status.getDescription())
+            || obstacle.isOfTls()
+            || (obstacle.isDefinite() && System.nanoTime() - startWaitEndNanos >= 0);
+    failures.compute(
+        endpoint.url(), (url, old) -> definite ? CommandClient.diagnose(url, status) : null);
     if (failures.keySet().containsAll(endpoints.urls())) {
       var failure = CommandClient.unreachable(endpoints.urls(), failures);
       List.copyOf(traffic).forEach(each -> each.giveUp(failure));
@@ -214,7 +228,7 @@ final class EndpointFailover {
 
   private void failed(EndpointChannel endpoint, Status status) {
     outage.failed(endpoint.describe(status), status.getCause());
-    giveUpIfHopeless(endpoint, status.getCause());
+    giveUpIfHopeless(endpoint, status);
     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED
         && endpoint.isTrusted()
         && endpoint.isConnected()

@@ -24,7 +24,8 @@ until grep -q "ready to serve client requests" "$drill/log"; do
 done
 
 hash() { metastore snapshot status "$1" --json | sed 's/.*"hash":"\([^"]*\)".*/\1/'; }
-if [ "$(hash "$newest")" = "$(hash "$drill/copy")" ]; then
+saved=$(hash "$newest")
+if [ -n "$saved" ] && [ "$saved" = "$(hash "$drill/copy")" ]; then
   echo "$newest can be restored"
 else
   echo "$newest was restored with other contents" >&2

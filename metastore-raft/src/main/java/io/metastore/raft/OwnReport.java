@@ -9,6 +9,7 @@ import io.metastore.core.message.TrafficReport;
 import io.metastore.protocol.EpochMicros;
 import io.metastore.protocol.logging.EventLog;
 import io.metastore.raft.apply.StoreDamage;
+import io.metastore.raft.archive.Archiver;
 import io.metastore.raft.disk.MemberDisks;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -39,6 +40,7 @@ public final class OwnReport {
       MemberDisks disks,
       PublishedStore views,
       StoreDamage damage,
+      Replication replication,
       Executor reading) {
     return new OwnReport(
         () ->
@@ -47,6 +49,7 @@ public final class OwnReport {
                 .setDiskTrouble(disks.trouble().orElse(""))
                 .setCorrupt(views.isDistrusted())
                 .setDamaged(damage.known().isPresent())
+                .setUnchosenSeries(replication.archiver().map(Archiver::unchosenSeries).orElse(""))
                 .build(),
         reading);
   }

@@ -128,7 +128,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
     applyLoop = new ApplyLoop(stateMachine, upkeep.flusher(), options.metrics());
     guards =
         new Guards(options, directory, disks, views, stateMachine.digests(), replication, clients);
-    report = OwnReport.of(clients.store(), disks, views, engine.damage(), timer);
+    report = OwnReport.of(clients.store(), disks, views, engine.damage(), replication, timer);
     lifecycle =
         new Lifecycle(name, directory.path(), replication, applyLoop, upkeep, clients, closing);
     AutoCluster automatic = start.automatic();

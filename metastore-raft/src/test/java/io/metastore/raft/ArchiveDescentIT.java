@@ -163,9 +163,10 @@ class ArchiveDescentIT {
       awaitAlarm(cluster, true);
       ArchiveChoice choice = ArchiveChoice.in(Location.of(archive));
       assertThrows(BackupException.class, () -> choice.choose(RestorePoint.NEWEST));
-      var unused = choice.promote(choice.all().getLast().series().name());
+      var unused = choice.promote(cluster.node("n1").report().make().get().getUnchosenSeries());
       assertNotEquals(first.series(), awaitChosen(revision).series());
       awaitAlarm(cluster, false);
+      assertEquals("", cluster.node("n1").report().make().get().getUnchosenSeries());
     }
   }
 

@@ -345,6 +345,9 @@ final class SnapshotCommandTest {
     String data = "--data-dir=" + temp.resolve("data");
     assertRefused(DATA, "snapshot promote", "snapshot", "restore", archive, data);
     assertRefused(DATA, "has no series other", "snapshot", "promote", archive, "other");
+    assertRefused(DATA, right + " reaches", "snapshot", "promote", archive, "1970");
+    assertRefused(DATA, "has no series", "snapshot", "promote", archive, right + " " + wrong);
+    assertRefused(DATA, "the whole archive", "snapshot", "promote", right, right);
     assertEquals(0, run("snapshot", "promote", archive, right), this::err);
     assertEquals(0, run("snapshot", "verify", archive), this::err);
     assertTrue(out().contains("Side branch, which you may delete"), this::out);

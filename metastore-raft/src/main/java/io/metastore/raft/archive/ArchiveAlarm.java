@@ -6,10 +6,10 @@ import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.options.FileErrors;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,11 +37,10 @@ final class ArchiveAlarm {
   private final String name;
   private final NodeMetrics metrics;
   private final ReentrantLock lock = new ReentrantLock();
-  // Guarded by lock. The work that fails now, with the reasons that were logged for it.
-  private final Map<Work, Set<String>> failing = new EnumMap<>(Work.class);
-
-  // Guarded by lock. Beginning of the present failures, on the clock of System.nanoTime().
-  private long sinceNanos;
+  // Changed under lock. The work that fails now, with the reasons that were logged for it.
+  private final Map<Work, Set<String>> failing = new ConcurrentHashMap<>();
+  // Changed under lock. Beginning of the present failures, on the clock of System.nanoTime().
+  private volatile long sinceNanos;
 
   /** Creates an alarm of the member with this name. */
   ArchiveAlarm(String name, NodeMetrics metrics) {
@@ -111,22 +110,12 @@ final class ArchiveAlarm {
   }
 
   boolean isFailing(Work work) {
-    lock.lock();
-    try {
-      return failing.containsKey(work);
-    } finally {
-      lock.unlock();
-    }
+    return failing.containsKey(work);
   }
 
   /** Returns the time since the archive could last be written in whole; zero if it can now. */
   Duration failingFor() {
-    lock.lock();
-    try {
-      return Duration.ofNanos(canWrite() ? 0 : System.nanoTime() - sinceNanos);
-    } finally {
-      lock.unlock();
-    }
+    return canWrite() ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - sinceNanos);
   }
 
   private boolean canWrite() {

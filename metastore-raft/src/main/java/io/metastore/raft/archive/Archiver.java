@@ -1,9 +1,7 @@
 package io.metastore.raft.archive;
 
 import io.metastore.api.backup.BackupPlan;
-import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveSeries;
-import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.archive.SeriesWriter;
 import io.metastore.backup.location.Location;
 import io.metastore.core.apply.PublishedViews;
@@ -12,20 +10,17 @@ import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.message.ArchivedEntry;
 import io.metastore.core.message.Descent;
-import io.metastore.core.message.LineDecision;
 import io.metastore.core.message.LogPosition;
 import io.metastore.core.message.Member;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.mvcc.StoredDescent;
 import io.metastore.core.task.TaskScope;
-import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.apply.Flusher;
 import io.metastore.raft.log.LogReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,7 +30,6 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Task that copies this member's log into the archive. The leader does this; another member does it
@@ -72,16 +66,7 @@ public final class Archiver {
    * Number of intervals without a sign of another member after which this one stands in, and
    * without an answer of the archive after which there is an alarm.
    */
-  private static final int PATIENCE = 3;
-
-  /**
-   * Number of looks without a known entry after which a series begins all the same. A new cluster
-   * writes its members at once, but an old one may write nothing for days.
-   */
-  private static final int LOOKS_WITHOUT_ENTRY_MAX = 20;
-
-  /** Number of looks for which a member waits for a part that its log continues. */
-  private static final int LOOKS_AT_GAP_MAX = 10;
+  static final int PATIENCE = 3;
 
   /** Longest time that a closing member spends on the last part. */
   private static final Duration LAST_PART_MAX = Duration.ofSeconds(3);
@@ -141,19 +126,12 @@ public final class Archiver {
   // The fields below belong to the task.
   private final AppliedTimes times = new AppliedTimes();
   private final StandIn standIn;
-  private final OtherWriters others;
+  private final OwnSeries own;
   private boolean standsIn;
   private @Nullable SeriesWriter writer;
   // State of the store after the last entry that was copied.
   private StoreState copied = StoreState.empty();
   private long copiedMillis;
-  // True while the member waits for an entry that links its log to the archive.
-  private boolean isAwaitingEntry;
-  private int looksWithoutEntry;
-  private int looksAtGap;
-  // True if a copy of the cluster has gone on with the series that this member was writing.
-  private boolean displaced;
-  private int attemptsToBegin;
   // The members at the last look; null if this member did not lead then.
   private @Nullable List<Member> ledMembers;
   private long partBytes;
@@ -173,8 +151,7 @@ public final class Archiver {
     alarm = new ArchiveAlarm(member.name(), metrics);
     progress = new ArchiveProgress(plan.logInterval(), alarm, metrics);
     silence = plan.logInterval().multipliedBy(PATIENCE);
-    others = new OtherWriters(archive, member, alarm, silence);
-
+    own = new OwnSeries(archive, member, alarm, silence);
     // The first look is due at once.
     partNanos = System.nanoTime() - plan.logInterval().toNanos();
     standIn = new StandIn(silence, System.nanoTime());
@@ -199,6 +176,13 @@ public final class Archiver {
    */
   public long archivedIndex() {
     return archivedIndex;
+  }
+
+  /** Returns the name of the series that is written, if a restore would not choose it; else "". */
+  public String unchosenSeries() {
+    ArchiveSeries series = written;
+    boolean inVain = alarm.isFailing(ArchiveAlarm.Work.HISTORY) && alarm.failingFor().isZero();
+    return series != null && inVain ? series.name() : "";
   }
 
   private void run() throws InterruptedException {
@@ -242,7 +226,6 @@ public final class Archiver {
     StoreState state = member.views().state();
     long now = clock.millis();
     times.observe(state.appliedIndex(), now);
-    isAwaitingEntry = false;
     boolean due = last || System.nanoTime() - partNanos >= plan.logInterval().toNanos();
     try {
       if (writer == null && !due) {
@@ -259,7 +242,7 @@ public final class Archiver {
         // The snapshots are the work of another member now.
         alarm.succeeded(ArchiveAlarm.Work.SNAPSHOT);
         alarm.succeeded(ArchiveAlarm.Work.REMOVAL);
-        others.handOver();
+        own.handOver();
       }
       alarm.succeeded(ArchiveAlarm.Work.LOG);
     } catch (IOException e) {
@@ -269,7 +252,7 @@ public final class Archiver {
       alarm.failed(ArchiveAlarm.Work.LOG, e);
       giveUpPart();
     } finally {
-      if (due && !isAwaitingEntry) {
+      if (due && (!own.isAwaitingEntry() || alarm.isFailing(ArchiveAlarm.Work.LOG))) {
         partNanos = System.nanoTime();
       }
     }
@@ -281,7 +264,7 @@ public final class Archiver {
       // Or the members of a new cluster that waited long for one another would all begin a series.
       standIn.restart(System.nanoTime());
     } else if (due) {
-      List<LogPosition> promises = others.promises();
+      List<LogPosition> promises = own.promisesOfOthers();
       Optional<LogPosition> news = standIn.news(promises);
       standsIn = standIn.isNeeded(promises, System.nanoTime());
       if (news.isPresent()) {
@@ -294,7 +277,7 @@ public final class Archiver {
 
   private void archive(StoreState state, long now, boolean due)
       throws IOException, InterruptedException {
-    SeriesWriter open = writer == null ? open(state, now) : writer;
+    SeriesWriter open = writer == null ? own.open(state, now) : writer;
     writer = open;
     if (open == null || state.appliedIndex() < open.lastIndex()) {
       // This member has not applied what is in the archive already.
@@ -314,7 +297,7 @@ public final class Archiver {
       finishPart(open);
       written = closing ? null : open.series();
       if (!closing) {
-        others.check(open.series());
+        own.check(open.series());
       }
     }
   }
@@ -352,14 +335,10 @@ public final class Archiver {
   }
 
   private void finishPart(SeriesWriter open) throws IOException {
-    displaced = others.hasForked(open.series(), open.complete().getIndex());
-    if (displaced) {
-      throw new IOException("a copy of this cluster writes " + open.series().folder() + " too");
-    }
+    own.requireNoCopyIn(open);
     open.identify(member.descent().getId());
     open.finish(copied.revision(), copiedMillis);
     partBytes = 0;
-    looksAtGap = 0;
     archivedIndex = open.complete().getIndex();
     progress.archived(open.complete().getTimeMillis());
   }
@@ -373,73 +352,9 @@ public final class Archiver {
       try {
         open.close();
       } catch (IOException e) {
-
         LOG.debug("unfinished part of the log not closed", e);
       }
     }
-  }
-
-  /**
-   * Continues the newest series that has this member's history, or begins one.
-   *
-   * @return null if this member cannot decide yet
-   */
-  private @Nullable SeriesWriter open(StoreState state, long now) throws IOException {
-    long hash = member.hash(state.appliedIndex());
-    List<ArchiveSeries> known = new ArrayList<>();
-    for (ArchiveSeries series : ArchiveSeries.of(archive, member.clusterId())) {
-      // The side branch of a copy may end with an entry of this log too, so it comes last.
-      known.add(series.decision().getSide() ? known.size() : 0, series);
-    }
-    List<ArchiveSeries> behind = new ArrayList<>();
-    for (ArchiveSeries series : known) {
-      LogPosition end = series.complete().orElse(LogPosition.getDefaultInstance());
-      boolean forked = others.hasForked(series, Long.MAX_VALUE);
-      // Only the entry tells: clusters that were restored from the same backup have the same id.
-      if (!forked && end.getHash() != 0 && member.hash(end.getIndex()) == end.getHash()) {
-        return new SeriesWriter(series, member.memberId(), end, member.temporary());
-      }
-      boolean ahead = end.getIndex() > state.appliedIndex();
-      if (ahead && !member.leads().getAsBoolean() && others.mayBeOwn(series.manifests())) {
-        return null;
-      } else if (!ahead && !forked) {
-        behind.add(series);
-      }
-    }
-    boolean awaitsPart = !known.isEmpty() && ++looksAtGap <= LOOKS_AT_GAP_MAX;
-    isAwaitingEntry = (hash == 0 && ++looksWithoutEntry <= LOOKS_WITHOUT_ENTRY_MAX) || awaitsPart;
-    if (isAwaitingEntry) {
-      return null;
-    }
-    // A series that stays unreadable must not stop the backups.
-    var choice = ArchiveChoice.of(SeriesSummary.in(archive, ++attemptsToBegin > PATIENCE));
-    SeriesWriter begun =
-        SeriesWriter.begin(
-            archive,
-            member.clusterId(),
-            member.descent(),
-            member.memberId(),
-            LogPosition.newBuilder()
-                .setIndex(state.appliedIndex())
-                .setHash(hash)
-                .setRevision(state.revision())
-                .setTimeMillis(now)
-                .build(),
-            member.temporary(),
-            // Nothing tells a cluster from its copy then, so both claim the main line.
-            displaced
-                ? LineDecision.getDefaultInstance()
-                : choice.decide(member.clusterId(), member.descent(), behind, silence));
-    LogLine.at(LOG, known.isEmpty() ? Level.INFO : Level.WARN)
-        .asEvent()
-        .addKeyValue("name", member.name())
-        .addKeyValue("series", begun.series().name())
-        .addKeyValue("revision", state.revision())
-        .log(
-            known.isEmpty()
-                ? "archive begins"
-                : "the log does not continue the archive; a new series begins, after a gap");
-    return begun;
   }
 
   /** Completes the last part, unless that takes long, and ends the copying. */

@@ -1,8 +1,8 @@
 package io.metastore.raft.archive;
 
+import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.core.message.LogPosition;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,11 +32,7 @@ final class StandIn {
 
   /** Returns the furthest of some places that the last decision has not seen. */
   Optional<LogPosition> news(List<LogPosition> others) {
-    return others.stream()
-        .filter(place -> !seen.contains(place))
-        .max(
-            Comparator.comparingLong(LogPosition::getIndex)
-                .thenComparingLong(LogPosition::getTimeMillis));
+    return others.stream().filter(place -> !seen.contains(place)).max(ArchiveSeries.LATER);
   }
 
   /**

@@ -1,11 +1,15 @@
 package io.metastore.raft.archive;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.storage.StorageEngine;
+import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveSeries;
+import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.archive.SeriesWriter;
 import io.metastore.backup.location.Location;
 import io.metastore.core.apply.Commit;
@@ -14,6 +18,8 @@ import io.metastore.core.apply.LocalProposals;
 import io.metastore.core.apply.StateMachine;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.message.ArchivedEntry;
+import io.metastore.core.message.Descent;
+import io.metastore.core.message.LineDecision;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberCommand;
 import io.metastore.core.message.Proposal;
@@ -25,6 +31,7 @@ import io.metastore.raft.options.EngineOptions;
 import io.metastore.testkit.Await;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -52,6 +59,7 @@ final class ArchiveHandoverTest {
   private final AtomicBoolean hasLeader = new AtomicBoolean(true);
   private volatile boolean entryMissed;
   private volatile long unreadable;
+  private volatile long logEnd = Long.MAX_VALUE;
   @TempDir private Path temp;
   @TempDir private Path archive;
   private StorageEngine engine;
@@ -90,7 +98,7 @@ final class ArchiveHandoverTest {
           if (index == unreadable) {
             throw new IOException("bad sector");
           }
-          if (index < first) {
+          if (index < first || index > logEnd) {
             entryMissed = true;
             return Optional.empty();
           }
@@ -149,6 +157,48 @@ final class ArchiveHandoverTest {
     old.finish();
     awaitArchived(start(1, oldLeads), 3);
     assertEquals(2, series.complete().orElseThrow().getIndex());
+  }
+
+  @Test
+  void anIdleLeaderNoticesACopyThatAnotherMemberLeads(@TempDir Path other) throws Exception {
+    old.finish();
+    logEnd = 1;
+    Archiver idle = start(1, oldLeads, Duration.ofSeconds(1));
+    awaitArchived(idle, 1);
+    ArchiveSeries series = ArchiveSeries.in(Location.of(archive)).getFirst();
+    try (var copy = new SeriesWriter(series, 2, series.complete().orElseThrow(), other)) {
+      var delete = ByteString.copyFromUtf8("delete");
+      copy.add(ArchivedEntry.newBuilder().setIndex(2).setGroup(delete).build());
+      copy.finish(3, 0);
+    }
+    Await.until("the report", () -> !idle.unchosenSeries().isEmpty());
+    assertEquals(2, ArchiveChoice.in(Location.of(archive)).ends().size());
+  }
+
+  @Test
+  void damageThatNoListingOfOtherSeriesShowsIsFoundInTime() throws Exception {
+    old.finish();
+    Location at = Location.of(archive);
+    SeriesSummary first = ArchiveChoice.in(at).all().getFirst();
+    var replaces = LineDecision.newBuilder().addSilent(first.mark()).build();
+    ArchiveSeries next;
+    try (var writer =
+        SeriesWriter.begin(
+            at, 2, Descent.getDefaultInstance(), 1, first.logEnd(), temp, replaces)) {
+      next = writer.series();
+    }
+    var alarm = new ArchiveAlarm("n1", NodeMetrics.NONE);
+    var member =
+        new Archiver.Source(
+            "n1", 2, 1, temp, any -> Optional.empty(), store, () -> true, () -> true);
+    var own = new OwnSeries(at, member, alarm, DAY);
+    own.check(next);
+    assertFalse(alarm.isFailing(ArchiveAlarm.Work.HISTORY));
+    Files.writeString(archive.resolve(next.name() + "/manifest-decision-0000000001-member"), "?");
+    for (int i = 0; i < 30; i++) {
+      own.check(next);
+    }
+    assertTrue(alarm.isFailing(ArchiveAlarm.Work.HISTORY));
   }
 
   @Test

@@ -41,8 +41,9 @@ public record ArchiveChoice(
     List<SeriesSummary> ends = new ArrayList<>(line);
     for (SeriesSummary old : line) {
       for (SeriesSummary next : line.reversed()) {
-        if (ends.contains(old) && !next.equals(old) && next.replaces(old)) {
+        if (!next.equals(old) && next.replaces(old)) {
           ends.remove(old);
+          break;
         }
       }
     }
@@ -102,6 +103,9 @@ public record ArchiveChoice(
   /** Makes a series the end of the main line, and its rivals side branches. */
   public SeriesSummary promote(String name) throws IOException {
     SeriesSummary chosen = named(name);
+    if (chosen.series().folder().path().isEmpty()) {
+      throw new BackupException("give the whole archive first, not the directory of one series");
+    }
     List<SeriesSummary> rivals = new ArrayList<>();
     for (SeriesSummary one : all) {
       if (!one.equals(chosen)
@@ -124,10 +128,8 @@ public record ArchiveChoice(
   }
 
   private SeriesSummary named(String name) throws BackupException {
-    return all.stream()
-        .filter(one -> name.contains(one.series().name()))
-        .findFirst()
-        .orElseThrow(() -> new BackupException("the archive has no series " + name));
+    var found = all.stream().filter(one -> name.contains(one.series().name())).toList();
+    return only(found, "the archive has no series " + name + ". It has");
   }
 
   /** Returns true for a side branch that has outlasted an end of the main line. */
@@ -186,6 +188,7 @@ public record ArchiveChoice(
         }
       }
     }
+    line.stream().filter(one -> one.hasLost(point.revision(), having)).forEach(different::add);
     return Optional.of(only(different, "more than one cluster has that point"));
   }
 

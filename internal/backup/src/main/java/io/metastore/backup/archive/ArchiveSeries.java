@@ -70,17 +70,13 @@ public record ArchiveSeries(Location folder, String name, long clusterId) {
 
   /** Returns the series in an archive, or the one that is the given folder. The newest is last. */
   public static List<ArchiveSeries> in(Location archive) throws IOException {
-    Optional<ArchiveSeries> one = of(archive);
-    if (one.isPresent() && !archive.list().isEmpty()) {
-      return List.of(one.get());
-    }
-    List<ArchiveSeries> found = new ArrayList<>();
-    for (BackupTarget.Entry entry : archive.list()) {
-      if (entry.isFolder()) {
-        of(archive.resolve(entry.name())).ifPresent(found::add);
-      }
-    }
-    return found;
+    List<BackupTarget.Entry> entries = archive.list();
+    return of(archive).isPresent() && !entries.isEmpty()
+        ? of(archive).stream().toList()
+        : entries.stream()
+            .filter(BackupTarget.Entry::isFolder)
+            .flatMap(entry -> of(archive.resolve(entry.name())).stream())
+            .toList();
   }
 
   /** Returns the series of one cluster in an archive. The newest is last. */
@@ -130,13 +126,14 @@ public record ArchiveSeries(Location folder, String name, long clusterId) {
   /** Returns the newest decision. An unreadable one claims the main line, and replaces nothing. */
   public LineDecision decision() throws IOException {
     List<String> names = new ArrayList<>(files(DECISION).entries().keySet());
-    names.removeIf(file -> file.endsWith(Location.UNFINISHED));
+    names.removeIf(file -> !file.matches(DECISION + "0\\d{9}-(member|person)"));
     try {
       return names.isEmpty()
           ? LineDecision.getDefaultInstance()
           : LogPiece.read(folder.resolve(names.getLast()), entry -> {}).header().getDecision();
     } catch (BackupException | ColdFileException unreadable) {
-      return LineDecision.newBuilder().setNumber(names.size()).build();
+      int number = Integer.parseInt(names.getLast().replaceAll("\\D", ""));
+      return LineDecision.newBuilder().setNumber(number).build();
     }
   }
 
@@ -171,15 +168,12 @@ public record ArchiveSeries(Location folder, String name, long clusterId) {
 
   /** Describes a gap in the log after an entry, at which the store has a revision. */
   public String lacksLog(long index, long revision) {
-    return folder
-        + " lacks the log after entry "
-        + index
-        + ": it can be restored up to revision "
-        + revision;
+    return "%s lacks the log after entry %s: it can be restored up to revision %s"
+        .formatted(folder, index, revision);
   }
 
   /** Order of places; of two with the same entry, the one that was looked at later is greater. */
-  static final Comparator<LogPosition> LATER =
+  public static final Comparator<LogPosition> LATER =
       Comparator.comparingLong(LogPosition::getIndex).thenComparingLong(LogPosition::getTimeMillis);
 
   /**

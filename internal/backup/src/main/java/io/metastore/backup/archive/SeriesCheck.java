@@ -74,11 +74,10 @@ public record SeriesCheck(List<Coverage> intervals, List<String> faults) {
       faults.add(series.folder() + " has no snapshot: its log cannot be restored");
     }
     List<SeriesFiles.Piece> intact = listed.pieces().stream().filter(ends::containsKey).toList();
-    SeriesFiles readable = new SeriesFiles(List.of(), intact, List.of(), Map.of());
     List<Coverage> intervals = new ArrayList<>();
     for (LogPosition from : starts.values()) {
       if (intervals.isEmpty() || intervals.getLast().to().getIndex() < from.getIndex()) {
-        intervals.add(new Coverage(from, end(readable, ends, from)));
+        intervals.add(new Coverage(from, end(intact, ends, from)));
       }
     }
     for (Coverage interval : intervals) {
@@ -90,11 +89,10 @@ public record SeriesCheck(List<Coverage> intervals, List<String> faults) {
 
   /** Returns the end of the log that continues a snapshot without a gap. */
   private static LogPosition end(
-      SeriesFiles files, Map<SeriesFiles.Piece, LogPosition> ends, LogPosition snapshot) {
+      List<SeriesFiles.Piece> log, Map<SeriesFiles.Piece, LogPosition> ends, LogPosition snapshot) {
     LogPosition end = snapshot;
-    for (Optional<SeriesFiles.Piece> next = files.after(end.getIndex());
-        next.isPresent();
-        next = files.after(end.getIndex())) {
+    Optional<SeriesFiles.Piece> next;
+    while ((next = SeriesFiles.after(log, end.getIndex())).isPresent()) {
       end = ends.getOrDefault(next.get(), end);
     }
     return end;

@@ -157,20 +157,8 @@ public record SeriesFiles(
     return snapshot.header().getFilesList().stream().map(FileCopier::sharedName).toList();
   }
 
-  /** Returns the same files except for one part of the log. */
-  public SeriesFiles without(Piece piece) {
-    return new SeriesFiles(
-        snapshots,
-        pieces.stream().filter(other -> !other.equals(piece)).toList(),
-        manifests,
-        entries);
-  }
-
-  /**
-   * Returns the part of the log that continues after an entry; empty if there is none. Of several
-   * it is the longest.
-   */
-  public Optional<Piece> after(long index) {
+  /** Returns the longest part of the log that continues after an entry; empty if there is none. */
+  public static Optional<Piece> after(List<Piece> pieces, long index) {
     return pieces.stream()
         .filter(piece -> piece.first() <= index + 1 && piece.last() > index)
         .max(Comparator.comparingLong(Piece::last));

@@ -140,6 +140,14 @@ public record SeriesSummary(
                 at -> other.isOf(at.getClusterId(), at.getId()) && at.getRevision() == itsRevision);
   }
 
+  /** Returns true if this history made a revision after its restore, and no series keeps that. */
+  boolean hasLost(long revision, List<SeriesSummary> having) {
+    return descent().getAncestorsCount() > 0
+        && revision > descent().getFirstRevision()
+        && revision <= revision()
+        && having.stream().noneMatch(one -> one.descent().getId() == descent().getId());
+  }
+
   /** Returns true if this series has taken the place of another one in the main line. */
   boolean replaces(SeriesSummary old) throws IOException {
     if (decision.getNumber() > 0 || sharesHistory(old)) {
@@ -179,10 +187,13 @@ public record SeriesSummary(
     }
     SeriesMark seen = other.among(origin.getSeenList()).orElse(null);
     boolean listed = !decision.getSide() && other.among(decision.getSilentList()).isPresent();
-    boolean silent = other.mark.equals(seen) && (listed || decision.getNumber() == 0);
-    // A deposed leader may add its last entries late. Only a running cluster writes without any.
-    boolean late = listed && seen != null && seen.getEnd().getIndex() < other.logEnd.getIndex();
-    boolean follows = startsAfter(other) && (seen == null || silent || late);
+    // A deposed leader may add its last entries late. A running cluster adds none, or newer ones.
+    LogPosition end = other.mark.getEnd();
+    long newerMillis = end.getTimeMillis() - origin.getStart().getTimeMillis();
+    boolean added = seen != null && seen.getEnd().getIndex() < end.getIndex();
+    boolean late = added && newerMillis <= SeriesWriter.SKEW_MILLIS_MAX;
+    boolean silent = (other.mark.equals(seen) || late) && (listed || decision.getNumber() == 0);
+    boolean follows = startsAfter(other) && (seen == null || silent);
     return (follows && !other.startsAfter(this))
         || (ArchiveSeries.LATER.compare(logEnd, other.logEnd) > 0
             && (follows || (revision() >= other.revision() && hasEntry(other.logEnd))));
@@ -190,7 +201,7 @@ public record SeriesSummary(
 
   private boolean hasEntry(LogPosition place) throws IOException {
     List<Long> hashes = new ArrayList<>(List.of(origin.getStart().getHash(), logEnd.getHash()));
-    Optional<SeriesFiles.Piece> piece = series.files().after(place.getIndex() - 1);
+    var piece = SeriesFiles.after(series.files().pieces(), place.getIndex() - 1);
     try {
       if (piece.isPresent()) {
         var unused =

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SeriesWriter implements Closeable {
   /** Largest difference between two clocks that both count as right. */
-  private static final long SKEW_MILLIS_MAX = 60_000;
+  static final long SKEW_MILLIS_MAX = 60_000;
 
   /** Part of the log that is being written. It is collected locally, because its end names it. */
   private record OpenPiece(FileChannel file, LogPiece.Writer entries) {}

@@ -332,13 +332,18 @@ public final class ClusterFindings {
                   .formatted(name, Duration.ofSeconds(snapshots.getAgeSeconds()).toDays()),
               "Check its log for failed snapshots, and --snapshot-schedule."));
     }
-    if (report.getArchive().getFailures() > 0) {
+    if (!report.getUnchosenSeries().isEmpty()) {
       found.add(
           new Finding(
               false,
-              "Member "
-                  + name
-                  + " cannot write to the archive in time, cannot delete its old files, or writes a side branch",
+              "A restore would not bring back this cluster: it writes a side branch of the archive, or the main line is in doubt",
+              "Run `metastore snapshot verify`. If clients use this cluster, stop the other one and run `metastore snapshot promote ARCHIVE %s`. If not, start this one without --archive-dir."
+                  .formatted(report.getUnchosenSeries())));
+    } else if (report.getArchive().getFailures() > 0) {
+      found.add(
+          new Finding(
+              false,
+              "Member " + name + " cannot write to the archive in time, or cannot delete old files",
               "Its log has the reason. Check --archive-dir, and run `metastore snapshot verify`."));
     }
   }

@@ -98,7 +98,8 @@ public final class SnapshotVerifyCommand implements Callable<Integer> {
     for (SeriesSummary one : choice.all()) {
       if (intact && !one.equals(chosen) && !choice.ends().contains(one)) {
         String role = choice.line().contains(one) ? "Replaced series" : "Side branch";
-        out.println(role + ", which you may delete unless you need its times: " + one.text());
+        String condition = "its cluster is gone for good and you need none of its times";
+        out.println(role + ", which you may delete if " + condition + ": " + one.text());
       }
     }
     out.println("Series that a restore chooses: " + chosen.text());

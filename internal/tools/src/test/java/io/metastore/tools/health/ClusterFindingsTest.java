@@ -59,6 +59,16 @@ final class ClusterFindingsTest {
   }
 
   @Test
+  void aSideBranchIsNoFailureToWrite() {
+    Entry.Builder side = member(1, 1, 4, 90);
+    side.getReportBuilder().setUnchosenSeries("series").getArchiveBuilder().setFailures(1);
+    assertEquals(
+        List.of(
+            "A restore would not bring back this cluster: it writes a side branch of the archive, or the main line is in doubt"),
+        summaries(cluster(side)));
+  }
+
+  @Test
   void aLostQuorumComesFirst() {
     assertEquals(
         List.of(
@@ -87,7 +97,7 @@ final class ClusterFindingsTest {
             "Member n2 is 5990 log entries behind",
             "A disk of n2 is running out of space",
             "The newest snapshot of n2 is 9 days old",
-            "Member n2 cannot write to the archive in time, cannot delete its old files, or writes a side branch",
+            "Member n2 cannot write to the archive in time, or cannot delete old files",
             "The certificate of n2 for clients expires in 5 days"),
         summaries(
             cluster(member(1, 1, 1, 6000), troubled)

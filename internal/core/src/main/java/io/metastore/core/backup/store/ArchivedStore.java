@@ -196,13 +196,12 @@ public final class ArchivedStore implements AutoCloseable {
     private void applyLog(SeriesFiles files, ArchiveSeries series) throws IOException {
       // The snapshot is within a part of the log, so the hash before the next part is not known.
       LogPosition at = LogPosition.newBuilder().setIndex(last).build();
-      SeriesFiles unread = files;
+      var unread = new ArrayList<>(files.pieces());
       String damage = "";
       flush();
-      for (Optional<SeriesFiles.Piece> file = unread.after(at.getIndex());
-          file.isPresent() && !arrived;
-          file = unread.after(at.getIndex())) {
-        unread = unread.without(file.get());
+      Optional<SeriesFiles.Piece> file;
+      while (!arrived && (file = SeriesFiles.after(unread, at.getIndex())).isPresent()) {
+        unread.remove(file.get());
         LogPiece piece;
         try {
           piece = LogPiece.read(file.get().path(), this);

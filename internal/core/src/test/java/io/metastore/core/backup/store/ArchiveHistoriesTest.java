@@ -94,6 +94,16 @@ final class ArchiveHistoriesTest {
   }
 
   @Test
+  void aCopyThatLooksLikeAGapDoesNotReplaceBusyProduction() throws IOException {
+    ArchivingCluster copy = production.copy();
+    copy.clockMillis = production.clockMillis;
+    copy.begin(1000);
+    copy.snapshot();
+    production.run(70, true);
+    assertRefused();
+  }
+
+  @Test
   void aClusterThatACopyHasDisplacedFromItsSeriesNeedsAPerson() throws IOException {
     ArchivingCluster copy = production.copy();
     copy.series = production.series;
@@ -137,6 +147,18 @@ final class ArchiveHistoriesTest {
     for (ArchiveSeries series : ArchiveSeries.in(archive)) {
       assertTrue(String.valueOf(refusal.getMessage()).contains(series.name()), refusal::toString);
     }
+  }
+
+  @Test
+  void aRevisionThatTheRestoredClusterHasDroppedDoesNotComeFromTheOldOne() throws IOException {
+    production = production.restore(3, 0).start();
+    for (int i = 0; i < 4; i++) {
+      production.run(5, true);
+      production.snapshot();
+    }
+    assertTrue(production.removeOld(0) > 0);
+    assertEquals(6, chosen(RestorePoint.atRevision(3)).revision());
+    assertThrows(BackupException.class, () -> chosen(RestorePoint.atRevision(5)));
   }
 
   @Test
@@ -192,6 +214,20 @@ final class ArchiveHistoriesTest {
   }
 
   @Test
+  void aPromotionEndsTheDoubtIfTheOnlyDecisionLeftIsDamaged() throws IOException {
+    ArchivingCluster first = production;
+    production = first.restore(3, 0).start();
+    promote();
+    promote();
+    production = first;
+    target.files.keySet().removeIf(name -> name.matches(".*decision-0*[12]-.*"));
+    target.files.replaceAll(
+        (name, bytes) -> name.contains("decision") ? Arrays.copyOf(bytes, 20) : bytes);
+    assertRefused();
+    promote();
+  }
+
+  @Test
   void theFilesThatStayForGoodMayMoveToColdStorage() throws IOException {
     String first = production.series.files().manifests().getFirst().path();
     target.hook =
@@ -216,9 +252,12 @@ final class ArchiveHistoriesTest {
     assertChosen();
   }
 
-  @Test
-  void aLatePartOfTheSeriesBeforeAGapChangesNothing() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLatePartOfTheSeriesBeforeAGapChangesNothing(boolean decides) throws IOException {
+    production.decides = decides;
     ArchivingCluster deposed = production.copy();
+    deposed.clockMillis = production.clockMillis;
     deposed.series = production.series;
     production.begin(3);
     production.snapshot();

@@ -101,7 +101,7 @@ final class MainLineModelTest {
     }
   }
 
-  /** A revision comes from the main line. It may be refused only if several clusters have it. */
+  /** A revision comes from the main line. It may be refused only if several clusters had it. */
   private void assertPoint(long revision) throws IOException {
     RestorePoint point = RestorePoint.atRevision(revision);
     Set<ArchivingCluster> having = new HashSet<>();
@@ -114,7 +114,8 @@ final class MainLineModelTest {
     try {
       chosen = ArchiveChoice.in(archive).choose(point).orElse(null);
     } catch (BackupException refusal) {
-      assertTrue(having.size() != 1, refusal::toString);
+      var makers = mainLine.values().stream().filter(one -> one.contents.containsKey(revision));
+      assertTrue(having.isEmpty() || makers.distinct().count() > 1, refusal::toString);
       return;
     }
     assertEquals(having.isEmpty(), chosen == null);

@@ -36,6 +36,7 @@ module io.metastore.api {
       io.metastore.junit,
       io.metastore.protocol,
       io.metastore.raft,
+      io.metastore.s3,
       io.metastore.spring,
       io.metastore.vertx;
   exports io.metastore.api.memory to

@@ -172,8 +172,7 @@ final class Replication {
             directory.path(),
             new RatisLogReader(ratis),
             views,
-            () -> log.status().isLeader(),
-            () -> log.status().hasLeader()),
+            () -> log.status().leaderId()),
         clock,
         options.metrics());
   }

@@ -1,6 +1,7 @@
 package io.metastore.s3;
 
 import io.metastore.api.backup.ColdFileException;
+import io.metastore.api.host.Backoff;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.UnknownHostException;
@@ -10,7 +11,6 @@ import java.security.cert.CertPathBuilderException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +32,7 @@ final class BucketClient {
   private static final Duration THROTTLING_MAX = Duration.ofMinutes(2);
 
   private static final Duration THROTTLED_PAUSE = Duration.ofSeconds(1);
+  private static final Duration THROTTLED_PAUSE_MAX = Duration.ofSeconds(4);
 
   private final BucketAddress address;
   private final Map<String, String> environment;
@@ -67,19 +68,20 @@ final class BucketClient {
   }
 
   /** The SDK gives up after a few seconds. Its settings would prolong all other failures too. */
-  private <T> T outlastThrottling(Function<S3Client, T> request) throws InterruptedException {
+  private <T> T outlastThrottling(Function<S3Client, T> request) {
     long started = System.nanoTime();
+    Backoff backoff = new Backoff(THROTTLED_PAUSE, THROTTLED_PAUSE_MAX);
     while (true) {
       try {
         return request.apply(sdk());
       } catch (AwsServiceException e) {
         boolean throttled =
             e.isThrottlingException() || e.statusCode() == HttpStatusCode.SERVICE_UNAVAILABLE;
-        if (!throttled || System.nanoTime() - started > THROTTLING_MAX.toNanos()) {
+        if (!throttled
+            || System.nanoTime() - started > THROTTLING_MAX.toNanos()
+            || !backoff.pause()) {
           throw e;
         }
-        // The bucket gives no signal when it takes requests again.
-        TimeUnit.NANOSECONDS.sleep(THROTTLED_PAUSE.toNanos());
       }
     }
   }

@@ -27,18 +27,22 @@ import org.jspecify.annotations.Nullable;
  * current may show that authentication is disabled, or a permission that was revoked.
  *
  * <p>Thread-safe.
- *
- * @param passwords checks {@link BasicCredentials}; null if the methods do not take them
  */
 record Callers(
     AuthStore auth,
-    Tokens tokens,
+    Credentials credentials,
     MetadataStore store,
     Accounts accounts,
     Currency currency,
     boolean authenticating,
-    AuditLog audit,
-    @Nullable Logins passwords) {
+    AuditLog audit) {
+  /**
+   * What a call may send to name its user.
+   *
+   * @param passwords checks {@link BasicCredentials}; null if the methods do not take them
+   */
+  record Credentials(Tokens tokens, @Nullable Logins passwords) {}
+
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -53,29 +57,35 @@ record Callers(
   Callers(EtcdServices.Stores stores, Accounts accounts) {
     this(
         stores.logins().auth(),
-        stores.logins().tokens(),
+        new Credentials(stores.logins().tokens(), null),
         stores.store(),
         accounts,
         stores.currency(),
         true,
-        stores.audit(),
-        null);
+        stores.audit());
   }
 
   /** Returns callers that are never authenticated: expired and invalid tokens are ignored. */
   Callers unauthenticated() {
-    return new Callers(auth, tokens, store, accounts, currency, false, audit, passwords);
+    return new Callers(auth, credentials, store, accounts, currency, false, audit);
   }
 
   /** Returns callers that do not wait for a current store, for a method that reveals none of it. */
   Callers admittedAtOnce() {
     Currency brief = currency::awaitForStatus;
-    return new Callers(auth, tokens, store, accounts, brief, authenticating, audit, passwords);
+    return new Callers(auth, credentials, store, accounts, brief, authenticating, audit);
   }
 
   /** Returns callers that may send their password in place of a token. */
   Callers withPasswords(Logins logins) {
-    return new Callers(auth, tokens, store, accounts, currency, authenticating, audit, logins);
+    return new Callers(
+        auth,
+        new Credentials(credentials.tokens(), logins),
+        store,
+        accounts,
+        currency,
+        authenticating,
+        audit);
   }
 
   boolean isUser(String name) {
@@ -103,9 +113,11 @@ record Callers(
       return certified(connection);
     }
     CompletableFuture<Identity> known =
-        passwords != null && BasicCredentials.areIn(token)
-            ? BasicCredentials.identify(token, passwords, meter)
-            : tokens.identify(token.startsWith(BEARER) ? token.substring(BEARER.length()) : token);
+        credentials.passwords() != null && BasicCredentials.areIn(token)
+            ? BasicCredentials.identify(token, credentials.passwords(), meter)
+            : credentials
+                .tokens()
+                .identify(token.startsWith(BEARER) ? token.substring(BEARER.length()) : token);
     return known.thenApply(
         caller -> {
           meter.identified(caller.user());
@@ -129,7 +141,7 @@ record Callers(
 
   /** Returns the name that a call has sent with a password; null if it has sent none. */
   @Nullable String claimedUser(Metadata headers) {
-    String token = passwords == null ? null : token(headers);
+    String token = credentials.passwords() == null ? null : token(headers);
     return token != null && BasicCredentials.areIn(token)
         ? BasicCredentials.claimedUser(token)
         : null;

@@ -25,13 +25,12 @@ final class TestMethods implements AutoCloseable {
     var callers =
         new Callers(
             node.auth(),
-            node.auth(),
+            new Callers.Credentials(node.auth(), null),
             node.store(),
             new Accounts(),
             Currency.ALWAYS,
             false,
-            AuditLog.OFF,
-            null);
+            AuditLog.OFF);
     var requests = new IncomingRequests(0, input, input);
     var resources =
         new CallResources(requests, output, output, new Semaphore(0), streams, transfers);

@@ -97,7 +97,7 @@ final class TracesIT {
   @Test
   void theTraceOfACallerReachesTheCollector() throws Exception {
     assumeTrue(Files.exists(AGENT), AGENT + " is missing (bash .ci/install installs it)");
-    try (ServerSocket collector = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"));
+    try (ServerSocket collector = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
         ServerProcess server =
             ServerProcess.launch(
                 folder, FreePorts.next(), recipe(collector), "--enable-distributed-tracing")) {

@@ -231,7 +231,7 @@ final class ArchiveSnapshots implements SnapshotLayout {
 
   @Override
   public boolean needsRoom() {
-    return alarm.isFailing(ArchiveAlarm.Work.LOG) && member.leads().getAsBoolean();
+    return alarm.isFailing(ArchiveAlarm.Work.LOG) && member.leads();
   }
 
   @Override

@@ -26,7 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,8 +76,7 @@ public final class Archiver {
    *
    * @param temporary folder for temporary files, on the member's own disk
    * @param log the member's log
-   * @param leads returns true if the member is the leader
-   * @param hasLeader returns true if the member knows a leader
+   * @param leader returns the id of the leader that the member knows; 0 for none
    */
   public record Source(
       String name,
@@ -86,10 +85,13 @@ public final class Archiver {
       Path temporary,
       LogReader log,
       PublishedViews views,
-      BooleanSupplier leads,
-      BooleanSupplier hasLeader) {
+      LongSupplier leader) {
     public Source {
       log = new ReadableLog(log);
+    }
+
+    boolean leads() {
+      return leader.getAsLong() == memberId;
     }
 
     Descent descent() {
@@ -209,15 +211,13 @@ public final class Archiver {
       alarm.failed(ArchiveAlarm.Work.LOG, new IOException(archive + " does not answer"));
     }
     // Without a leader the archive rests on purpose, and the status names the lost quorum.
-    boolean hasWork =
-        member.views().state().appliedIndex() > 0 && member.hasLeader().getAsBoolean();
+    boolean hasWork = member.views().state().appliedIndex() > 0 && member.leader().getAsLong() != 0;
     progress.check(hasWork, System.nanoTime());
   }
 
   private void look(boolean last) throws InterruptedException {
     // Before the state, so that the state has the entry that changed the members.
-    List<Member> members =
-        member.leads().getAsBoolean() ? member.views().query(MemberTable::list) : null;
+    List<Member> members = member.leads() ? member.views().query(MemberTable::list) : null;
     boolean deposed = members == null && ledMembers != null;
     if (!Objects.equals(members, ledMembers)) {
       ledMembers = members;
@@ -292,7 +292,7 @@ public final class Archiver {
       return;
     }
     // A cluster without a leader falls silent, so that a recovered one can take its place.
-    boolean hasNews = member.hasLeader().getAsBoolean() || partBytes > 0;
+    boolean hasNews = member.leader().getAsLong() != 0 || partBytes > 0;
     if ((due && hasNews) || partBytes >= PART_BYTES_MAX) {
       finishPart(open);
       written = closing ? null : open.series();

@@ -80,7 +80,7 @@ final class OwnSeries {
         return new SeriesWriter(series, member.memberId(), end, member.temporary());
       }
       boolean ahead = end.getIndex() > state.appliedIndex();
-      if (ahead && !member.leads().getAsBoolean() && mayBeOwn(series.manifests())) {
+      if (ahead && !member.leads() && mayBeOwn(series.manifests())) {
         return null;
       } else if (!ahead && !forked) {
         behind.add(series);
@@ -159,7 +159,7 @@ final class OwnSeries {
       long own = member.hash(at.getIndex());
       // A leader's log has every entry that a member of its cluster has applied.
       boolean applied = at.getIndex() <= member.views().state().appliedIndex();
-      boolean mustHave = applied ? own != 0 : member.leads().getAsBoolean();
+      boolean mustHave = applied ? own != 0 : member.leads();
       if ((mustHave && at.getHash() != 0 && own != at.getHash())
           || (promise.getKey() == member.memberId() && at.getIndex() > written)) {
         return true;

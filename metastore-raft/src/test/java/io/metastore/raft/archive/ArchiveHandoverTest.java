@@ -109,7 +109,13 @@ final class ArchiveHandoverTest {
         new Archiver(
             BackupPlan.archive(archive.toUri()).withLogInterval(interval),
             new Archiver.Source(
-                "n" + first, 1, first, temp, log, store, leads::get, hasLeader::get),
+                "n" + first,
+                1,
+                first,
+                temp,
+                log,
+                store,
+                () -> leads.get() ? first : hasLeader.get() ? -1 : 0),
             InstantSource.system(),
             NodeMetrics.NONE);
     archiver.start(scope);
@@ -188,9 +194,7 @@ final class ArchiveHandoverTest {
       next = writer.series();
     }
     var alarm = new ArchiveAlarm("n1", NodeMetrics.NONE);
-    var member =
-        new Archiver.Source(
-            "n1", 2, 1, temp, any -> Optional.empty(), store, () -> true, () -> true);
+    var member = new Archiver.Source("n1", 2, 1, temp, any -> Optional.empty(), store, () -> 1);
     var own = new OwnSeries(at, member, alarm, DAY);
     own.check(next);
     assertFalse(alarm.isFailing(ArchiveAlarm.Work.HISTORY));

@@ -84,8 +84,7 @@ final class ArchiveSnapshotsTest {
   private ArchiveSnapshots layout(ArchiveSeries written) {
     return new ArchiveSnapshots(
         BackupPlan.archive(archive.toUri()).keepingFor(Duration.ofMillis(5)),
-        new Archiver.Source(
-            "n1", 1, 1, temp, index -> Optional.empty(), store, () -> true, () -> true),
+        new Archiver.Source("n1", 1, 1, temp, index -> Optional.empty(), store, () -> 1),
         () -> Optional.of(written),
         new StoreCheckpoints(
             Nodes.provider("memory"), engine, temp, 1, InstantSource.system(), () -> {}),

@@ -103,8 +103,7 @@ class ArchiverPartsTest {
       Duration interval = Duration.ofMillis(10);
       new Archiver(
               BackupPlan.archive(temp.toUri()).withLogInterval(interval),
-              new Archiver.Source(
-                  "n1", 1, 1, temp, new HangingLog(answers), store, () -> true, () -> true),
+              new Archiver.Source("n1", 1, 1, temp, new HangingLog(answers), store, () -> 1),
               InstantSource.system(),
               figures)
           .start(scope);

@@ -91,9 +91,10 @@ public record SeriesCheck(List<Coverage> intervals, List<String> faults) {
   private static LogPosition end(
       List<SeriesFiles.Piece> log, Map<SeriesFiles.Piece, LogPosition> ends, LogPosition snapshot) {
     LogPosition end = snapshot;
-    Optional<SeriesFiles.Piece> next;
-    while ((next = SeriesFiles.after(log, end.getIndex())).isPresent()) {
+    Optional<SeriesFiles.Piece> next = SeriesFiles.after(log, end.getIndex());
+    while (next.isPresent()) {
       end = ends.getOrDefault(next.get(), end);
+      next = SeriesFiles.after(log, end.getIndex());
     }
     return end;
   }

@@ -199,8 +199,11 @@ public final class ArchivedStore implements AutoCloseable {
       var unread = new ArrayList<>(files.pieces());
       String damage = "";
       flush();
-      Optional<SeriesFiles.Piece> file;
-      while (!arrived && (file = SeriesFiles.after(unread, at.getIndex())).isPresent()) {
+      while (!arrived) {
+        Optional<SeriesFiles.Piece> file = SeriesFiles.after(unread, at.getIndex());
+        if (file.isEmpty()) {
+          break;
+        }
         unread.remove(file.get());
         LogPiece piece;
         try {

@@ -161,10 +161,10 @@ final class RatisStateMachineTest implements RatisStateMachine.Observer {
     for (long index = 1; index <= batch; index++) {
       var unused = apply(index, valueBytes);
     }
-    var next = waiting(() -> apply(batch + 1, valueBytes));
+    var refused = waiting(() -> apply(batch + 1, valueBytes).isCompletedExceptionally());
     commits.release(ALL);
-    Nodes.get(next.get());
-    assertEquals(batch + 1, store.state().keys());
+    assertFalse(refused.get());
+    Await.until("the last entry", () -> store.state().keys() == batch + 1);
   }
 
   @Test

@@ -76,7 +76,7 @@ start_cluster() { # server row...
 # Waits until the members use less than a fifth of a processor: they merge files and compile after a load.
 settle() { # [row that has just run]
   local before i ignored_looks=0
-  # MetaStore leaves its key index alone during many writes, and resumes it up to a second after their end.
+  # A member with a key index leaves it alone during many writes, and resumes it up to a second after their end.
   if [[ ${1:-} =~ (put|bulk|flood): ]]; then ignored_looks=4; fi
   for ((i = 0; i < $(rounded "$(calculate "$SETTLE * 4")"); i++)); do
     before=$(server_cpu)

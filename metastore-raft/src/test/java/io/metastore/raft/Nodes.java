@@ -259,6 +259,7 @@ public final class Nodes {
         "the keys are applied and indexed",
         () -> {
           try (PublishedView view = member.views.acquire()) {
+            view.wantKeyIndex();
             return view.state().revision() >= revision
                 && KeyIndexPass.next(view, 1, 0, KeyIndexPass.Limits.DEFAULT).isEmpty();
           }

@@ -26,6 +26,9 @@ final class KeyIndexRows {
   private static final byte BLOCK_WITHOUT_END = 2;
   private static final byte AFTER_BLOCKS = 3;
 
+  /** Size of the deletes after which a step of a removal ends. */
+  private static final int REMOVAL_BYTES = 16 << 10;
+
   private KeyIndexRows() {}
 
   /** Returns the position; empty if there is none, or if a purge has passed it. */
@@ -86,6 +89,18 @@ final class KeyIndexRows {
 
   static void deleteBlock(WriteBatch batch, KeyBlock block) {
     batch.delete(Keyspace.META, rowOf(block.range()));
+  }
+
+  /** Returns the deletes of the first rows of the index, with its position; none if it has none. */
+  static WriteBatch removal(StorageView view) {
+    WriteBatch batch = new WriteBatch();
+    KeyRange all = KeyRange.of(row(POSITION), row(AFTER_BLOCKS));
+    try (Cursor rows = view.scan(Keyspace.META, all, ScanDirection.FORWARD)) {
+      while (batch.bytes() < REMOVAL_BYTES && rows.next()) {
+        batch.delete(Keyspace.META, rows.key());
+      }
+    }
+    return batch;
   }
 
   private static byte[] rowOf(KeyRange range) {

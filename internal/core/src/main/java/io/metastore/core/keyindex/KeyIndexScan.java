@@ -98,6 +98,7 @@ public final class KeyIndexScan implements KeyScan {
 
   /** Continues with the index, unless it lags too far or has no block in the rest of the range. */
   private void considerIndex(KeyRange range) {
+    state.wantKeyIndex();
     bytesUntilIndex = Long.MAX_VALUE;
     Revision after = new Revision(revision + 1, 0);
     Optional<Revision> since =

@@ -20,10 +20,16 @@ import org.jspecify.annotations.Nullable;
  * Background task that runs the passes of the key index, with the time that the writes leave. No
  * read and no purge waits for it: where the index lags, a reader scans.
  *
+ * <p>Passes begin only for a while after a scan has wanted the index. An index that nobody wants
+ * stays until a purge has passed its position, and is then removed.
+ *
  * <p>One thread runs it.
  */
 public final class KeyIndexer {
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** Time for which a scan keeps the index current. */
+  static final long WANTED_NANOS = TimeUnit.MINUTES.toNanos(15);
 
   /** Number of revisions that are worth another pass before the next look. */
   private static final long LAG_MIN = 256;
@@ -46,6 +52,9 @@ public final class KeyIndexer {
   private long lookedChanges;
   private long rate;
   private @Nullable Indexed indexed;
+  private long wantedUntilNanos;
+  // The store that is known to have no rows of the index.
+  private @Nullable KnownCounts withoutIndex;
 
   /**
    * Creates an indexer. {@link #start} starts it.
@@ -60,6 +69,7 @@ public final class KeyIndexer {
     this.nanoTime = nanoTime;
     lookedNanos = nanoTime.getAsLong();
     lookedChanges = counts.changes();
+    wantedUntilNanos = lookedNanos;
   }
 
   /** Starts the passes as a task of a scope. */
@@ -71,12 +81,36 @@ public final class KeyIndexer {
   private void run(Compactor.Applier applier) throws InterruptedException, ExecutionException {
     while (true) {
       TaskScope.pause(LOOK_NANOS);
-      long lagMin = 1;
-      while (measureRate() < RATE_MAX && runPass(applier, lagMin)) {
-        // The next pass follows at once, because a pass takes only a section of LOG.
-        lagMin = LAG_MIN;
-      }
+      look(applier);
     }
+  }
+
+  /** Does the work that is due. */
+  void look(Compactor.Applier applier) throws InterruptedException, ExecutionException {
+    long lagMin = 1;
+    while (measureRate() < RATE_MAX && runPass(applier, lagMin)) {
+      // The next pass follows at once, because a pass takes only a section of LOG.
+      lagMin = LAG_MIN;
+    }
+  }
+
+  private boolean isWanted(PublishedView view) {
+    long now = nanoTime.getAsLong();
+    if (view.pollKeyIndexWanted()) {
+      wantedUntilNanos = now + WANTED_NANOS;
+      withoutIndex = null;
+    }
+    return wantedUntilNanos - now > 0;
+  }
+
+  /** Returns deletes for a part of an index that no reader can use. It may name deleted keys. */
+  private WriteBatch removalIfOutdated(PublishedView view) {
+    if (view.knownCounts().equals(withoutIndex) || KeyIndexRows.position(view.view()).isPresent()) {
+      return new WriteBatch();
+    }
+    WriteBatch removal = KeyIndexRows.removal(view.view());
+    withoutIndex = removal.isEmpty() ? view.knownCounts() : null;
+    return removal;
   }
 
   private long measureRate() {
@@ -95,17 +129,26 @@ public final class KeyIndexer {
    */
   private boolean runPass(Compactor.Applier applier, long lagMin)
       throws InterruptedException, ExecutionException {
-    Optional<KeyIndexPass> pass;
+    Optional<KeyIndexPass> pass = Optional.empty();
+    WriteBatch removal = new WriteBatch();
     // Stands for the store, because a snapshot that replaces the store brings a new cache.
     KnownCounts store;
     try (PublishedView view = views.get()) {
-      if (lacksSpace(view) || new Indexed(view.knownCounts(), view.state()).equals(indexed)) {
+      store = view.knownCounts();
+      boolean wanted = isWanted(view);
+      if (lacksSpace(view) || new Indexed(store, view.state()).equals(indexed)) {
         return false;
       }
-      pass =
-          KeyIndexPass.next(view, lagMin, counts.largePutRevision(), KeyIndexPass.Limits.DEFAULT);
-      store = view.knownCounts();
-      indexed = lagMin == 1 && pass.isEmpty() ? new Indexed(store, view.state()) : null;
+      if (wanted) {
+        pass =
+            KeyIndexPass.next(view, lagMin, counts.largePutRevision(), KeyIndexPass.Limits.DEFAULT);
+        indexed = lagMin == 1 && pass.isEmpty() ? new Indexed(store, view.state()) : null;
+      } else {
+        removal = removalIfOutdated(view);
+      }
+    }
+    if (!removal.isEmpty()) {
+      boolean unused = applier.applyMaintenance(removal, () -> isStore(store)).get();
     }
     while (pass.isPresent() && !pass.get().isComplete()) {
       long started = nanoTime.getAsLong();

@@ -35,7 +35,7 @@ public final class MvccWriter implements ReadState {
   private final OperationCounts counts;
   private final OverlayView view;
   private final RecordCache cache;
-  private final KnownCounts knownCounts;
+  private final PublishedView base;
   private final LeaseTable leases;
   private final List<Change> changes = new ArrayList<>();
   private long changesBytes;
@@ -61,7 +61,7 @@ public final class MvccWriter implements ReadState {
       ReplyRoom replyRoom,
       OperationCounts counts) {
     StoreState before = base.state();
-    this.knownCounts = base.knownCounts();
+    this.base = base;
     this.engine = engine;
     this.limit = limit;
     this.replyRoom = replyRoom;
@@ -154,7 +154,12 @@ public final class MvccWriter implements ReadState {
 
   @Override
   public KnownCounts knownCounts() {
-    return knownCounts;
+    return base.knownCounts();
+  }
+
+  @Override
+  public void wantKeyIndex() {
+    base.wantKeyIndex();
   }
 
   @Override

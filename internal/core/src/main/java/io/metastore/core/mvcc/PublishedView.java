@@ -2,6 +2,7 @@ package io.metastore.core.mvcc;
 
 import io.metastore.api.storage.StorageView;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -14,23 +15,30 @@ public final class PublishedView implements AutoCloseable, ReadState {
   private final StoreState state;
   private final StorageView storage;
   private final KnownCounts knownCounts;
+  // Shared by all views of the store.
+  private final AtomicBoolean keyIndexWanted;
   // The publisher counts as one holder. At 0 the engine view is closed for good.
   private final AtomicInteger holders = new AtomicInteger(1);
 
   /** Creates the first view of a store. The caller holds it and must close it. */
   public PublishedView(StoreState state, StorageView storage) {
-    this(state, storage, new KnownCounts());
+    this(state, storage, new KnownCounts(), new AtomicBoolean());
   }
 
-  private PublishedView(StoreState state, StorageView storage, KnownCounts knownCounts) {
+  private PublishedView(
+      StoreState state,
+      StorageView storage,
+      KnownCounts knownCounts,
+      AtomicBoolean keyIndexWanted) {
     this.state = state;
     this.storage = storage;
     this.knownCounts = knownCounts;
+    this.keyIndexWanted = keyIndexWanted;
   }
 
   /** Returns a later view of the same store. The caller holds it and must close it. */
   public PublishedView next(StoreState later, StorageView laterStorage) {
-    return new PublishedView(later, laterStorage, knownCounts);
+    return new PublishedView(later, laterStorage, knownCounts, keyIndexWanted);
   }
 
   /** Returns the revision, the compaction mark and the applied position of this view. */
@@ -62,6 +70,16 @@ public final class PublishedView implements AutoCloseable, ReadState {
   @Override
   public KnownCounts knownCounts() {
     return knownCounts;
+  }
+
+  @Override
+  public void wantKeyIndex() {
+    keyIndexWanted.set(true);
+  }
+
+  /** Returns true if a scan has wanted the key index since the last call on a view of the store. */
+  public boolean pollKeyIndexWanted() {
+    return keyIndexWanted.getAndSet(false);
   }
 
   @Override

@@ -36,6 +36,9 @@ public interface ReadState {
   /** Returns the cache of the store's counts. */
   KnownCounts knownCounts();
 
+  /** Records that a scan of this store was long enough to use the key index. */
+  void wantKeyIndex();
+
   /** Returns true if the keys at a readable revision cannot change any more. */
   boolean isFinal(long revision);
 

@@ -34,6 +34,7 @@ final class IdleIndexerTest {
     Semaphore batches = new Semaphore(0);
     try (DrainedStore store = new DrainedStore(directory);
         TaskScope scope = TaskScope.open("test")) {
+      store.view().wantKeyIndex();
       new KeyIndexer(
               () -> {
                 looks.release();

@@ -73,6 +73,10 @@ final class KeyIndexTest {
     store.doneTogether(IntStream.range(0, MANY).mapToObj(n -> Texts.put(key(n), value)).toList());
   }
 
+  private static void listKeys(StoreUnderTest store) {
+    store.range(Texts.everything().setKeysOnly(true).build());
+  }
+
   private static Optional<KeyIndexPass> nextPass(StoreUnderTest store, KeyIndexPass.Limits limits) {
     try (PublishedView view = store.view()) {
       return KeyIndexPass.next(view, 1, 0, limits);
@@ -319,6 +323,7 @@ final class KeyIndexTest {
             }
             return store.view();
           };
+      listKeys(store);
       try (TaskScope scope = TaskScope.open("test")) {
         new KeyIndexer(afterClose, new OperationCounts(), System::nanoTime)
             .start(scope, (batch, wanted) -> CompletableFuture.completedFuture(false));
@@ -344,6 +349,7 @@ final class KeyIndexTest {
             viewsSinceAlarm.release(Math.min(1, batches.get()));
             return store.view();
           };
+      listKeys(store);
       try (TaskScope scope = TaskScope.open("test")) {
         new KeyIndexer(views, new OperationCounts(), System::nanoTime)
             .start(
@@ -365,6 +371,7 @@ final class KeyIndexTest {
     try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
       fill(store, LARGE);
       Semaphore committed = new Semaphore(0);
+      listKeys(store);
       try (TaskScope scope = TaskScope.open("test")) {
         new KeyIndexer(store.viewsWithDamage(), new OperationCounts(), System::nanoTime)
             .start(

@@ -102,11 +102,15 @@ public final class Frame {
 
   /** Returns the whole message as it is sent. */
   public byte[] encoded() {
-    return ByteBuffer.allocate(HEADER_BYTES + body.length)
-        .putInt(body.length)
-        .put(kind)
-        .putLong(call)
-        .put(body)
-        .array();
+    return putHeader(ByteBuffer.allocate(HEADER_BYTES + body.length)).put(body).array();
+  }
+
+  /** Returns the part of the message that precedes the body. */
+  byte[] header() {
+    return putHeader(ByteBuffer.allocate(HEADER_BYTES)).array();
+  }
+
+  private ByteBuffer putHeader(ByteBuffer to) {
+    return to.putInt(body.length).put(kind).putLong(call);
   }
 }

@@ -29,6 +29,9 @@ final class FrameSocket implements AutoCloseable {
   /** Bodies are read in steps, so that a damaged length does not take the memory of a large one. */
   private static final int STEP_BYTES = 1 << 20;
 
+  /** Size of a body up to which its copy behind the header costs less than a second write. */
+  private static final int COPIED_BYTES_MAX = 64 << 10;
+
   // Its streams carry the records of TLS, if it is used. To close it needs no lock of TLS, which a
   // thread may hold that writes.
   private final Socket socket;
@@ -128,10 +131,14 @@ final class FrameSocket implements AutoCloseable {
 
   /** Writes a frame. Blocks while the other end does not read. */
   void write(Frame frame) throws IOException {
-    byte[] encoded = frame.encoded();
     writing.lock();
     try {
-      out.write(encoded);
+      if (frame.body().length <= COPIED_BYTES_MAX) {
+        out.write(frame.encoded());
+      } else {
+        out.write(frame.header());
+        out.write(frame.body());
+      }
     } finally {
       writing.unlock();
     }

@@ -14,6 +14,7 @@
 #     follower    another program keeps a follower's volume busy; the clients use the other two members
 #     leader      the same for the member that leads at first
 #     all         all volumes are busy
+#   ROUNDS      new clusters of each server on each volume; the table has their medians (1)
 #   NODES       of Kubernetes (500)
 #   KEYS        of 2 KiB, which are in the store beforehand (50000)
 #   WARMUP      under eight times the load (30)
@@ -31,7 +32,7 @@ MEMBERS=3
 # shellcheck source=tests/benchmarks/volumes.sh
 . "$(dirname "$0")/volumes.sh"
 : "${SERVERS:=etcd rocksdb}" "${VOLUMES:=1:3000:125 4:500:25}" "${ROWS:=steady quiet double follower leader all}"
-: "${NODES:=500}" "${KEYS:=50000}" "${WARMUP:=30}" "${STEADY:=600}" "${DURATION:=20}" "${DELAY:=10}" "${TABLE_ONLY:=}"
+: "${ROUNDS:=1}" "${NODES:=500}" "${KEYS:=50000}" "${WARMUP:=30}" "${STEADY:=600}" "${DURATION:=20}" "${DELAY:=10}" "${TABLE_ONLY:=}"
 read -rd '' -a servers <<<"${SERVERS//,/ }" || true
 VOLUMES=${VOLUMES//,/ } ROWS=${ROWS//,/ }
 
@@ -42,7 +43,7 @@ companions=()
 
 check_settings() {
   local name
-  for name in NODES KEYS WARMUP STEADY DURATION DELAY; do
+  for name in ROUNDS NODES KEYS WARMUP STEADY DURATION DELAY; do
     [[ ${!name} =~ ^[1-9][0-9]*$ ]] || refuse "$name must be a whole number above 0, not '${!name}'"
   done
   for name in $VOLUMES; do
@@ -181,7 +182,9 @@ if [ -z "$TABLE_ONLY" ]; then
   trap finish EXIT
   start_generator
   for shape in $VOLUMES; do
-    for server in "${servers[@]}"; do measure_server "$server" "$shape"; done
+    for _ in $(seq "$ROUNDS"); do
+      for server in "${servers[@]}"; do measure_server "$server" "$shape"; done
+    done
   done
 fi
 for shape in $VOLUMES; do table "$shape"; done

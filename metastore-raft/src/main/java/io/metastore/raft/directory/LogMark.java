@@ -4,6 +4,7 @@ import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.task.Signals;
 import io.metastore.core.task.TaskScope;
+import io.metastore.core.task.Ticks;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.options.FileErrors;
 import java.io.IOException;
@@ -98,7 +99,7 @@ public final class LogMark implements AutoCloseable {
     while (true) {
       due.acquire();
       write(false);
-      TaskScope.pause(INTERVAL.toNanos());
+      TaskScope.pause(Ticks.untilNext(INTERVAL));
     }
   }
 

@@ -5,19 +5,16 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.task.Burst;
+import io.metastore.core.task.Failures;
 import io.metastore.core.task.ScopeTimer;
-import io.metastore.core.task.TaskScope;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * too, because a learner may apply a write, and acknowledge it, before the voter.
  *
  * <p>The first caller begins a round, at the end of its {@link Burst}. The thread that brings a
- * prompt answer ends the round, and begins the next one. Any other round gets a task that blocks in
- * {@link #awaitIndex}. A task for every round would cost a lone get 30% more processor time.
+ * prompt answer ends the round, and begins the next one. A task ends any other round. All callers
+ * share one alarm for their timeouts, so a round that succeeds wakes no further thread.
  *
  * <p>If there is no leader, or it changes, the round asks the next one. A caller fails with {@code
  * request timed out} when its own timeout has passed, and a round ends with its last caller. (In
@@ -40,8 +37,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe; no public method blocks.
  */
 public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
-  /** Interval at which a round looks for callers whose time is over, and asks again. */
+  /** Pause before a round asks again, and the shortest time until a sweep for late callers. */
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
+
+  /** Longest time until a sweep. It bounds how long a replaced alarm stays in the timer. */
+  private static final Duration SWEEP_DELAY_MAX = Duration.ofSeconds(5);
 
   /** Time that a close gives to running rounds. A round with a leader takes much less. */
   private static final Duration CLOSING_MAX = Duration.ofMillis(500);
@@ -50,8 +50,8 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
   private static final int BURST_READS_MAX = 32;
 
   private record Caller(CompletableFuture<Void> passed, long startedNanos, long timeoutNanos) {
-    boolean isLate(long nowNanos) {
-      return nowNanos - startedNanos >= timeoutNanos;
+    long nanosLeft(long nowNanos) {
+      return timeoutNanos - (nowNanos - startedNanos);
     }
 
     void fail(ErrorCode code) {
@@ -59,7 +59,11 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
     }
   }
 
-  /** Callers that share a read index. */
+  /**
+   * Callers that share a read index.
+   *
+   * @param index completes when the read index is applied here; fails if the round is given up
+   */
   private record Round(List<Caller> callers, long startedNanos, CompletableFuture<Void> index) {}
 
   private final RaftLog log;
@@ -75,7 +79,9 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, like the fields below: callers that came after the start of the last round.
   private List<Caller> waiting = new ArrayList<>();
-  private List<Caller> running = List.of();
+  private @Nullable Round running;
+  // Time of the next sweep; in the past if none is planned.
+  private long sweepNanos = System.nanoTime();
   private volatile boolean closed; // written under the lock
 
   /**
@@ -117,9 +123,8 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
 
   @Override
   public CompletableFuture<Void> await(Duration limit) {
-    Caller caller =
-        new Caller(
-            new CompletableFuture<>(), System.nanoTime(), TimeUnit.NANOSECONDS.convert(limit));
+    long timeoutNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(limit));
+    Caller caller = new Caller(new CompletableFuture<>(), System.nanoTime(), timeoutNanos);
     lock.lock();
     try {
       if (closed) {
@@ -134,6 +139,7 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
       lock.unlock();
     }
     Burst.atEnd(rounds);
+    sweepWithin(timeoutNanos);
     return caller.passed();
   }
 
@@ -148,17 +154,18 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
     }
     Round asked = round;
     if (asked != null) {
-      var unused =
-          timer
-              .limit(asked.index().copy(), RETRY_INTERVAL)
-              .whenComplete(
-                  (prompt, failure) -> {
-                    if (failure == null) {
-                      end(asked, null);
-                    } else {
-                      timer.execute(() -> end(asked, awaitIndex(asked)));
-                    }
-                  });
+      var unused = asked.index().whenComplete((applied, failure) -> answered(asked, failure));
+    }
+  }
+
+  private void answered(Round round, @Nullable Throwable failure) {
+    if (failure != null) {
+      timer.execute(() -> end(round, closed ? ErrorCode.STOPPED : ErrorCode.TIMEOUT));
+    } else if (System.nanoTime() - round.startedNanos() < RETRY_INTERVAL.toNanos()) {
+      end(round, null);
+    } else {
+      // This thread may be behind with its own work, such as the answers to heartbeats.
+      timer.execute(() -> end(round, null));
     }
   }
 
@@ -176,7 +183,7 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
   private boolean release() {
     lock.lock();
     try {
-      running = List.of();
+      running = null;
       return !waiting.isEmpty();
     } finally {
       lock.unlock();
@@ -185,49 +192,56 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
 
   /** Begins a round for the waiting callers; null if there are none, or another round runs. */
   private @Nullable Round next() {
-    List<Caller> callers;
+    Round round;
     lock.lock();
     try {
-      if (!running.isEmpty()) {
+      if (running != null || waiting.isEmpty()) {
         return null;
       }
-      callers = waiting;
-      running = callers;
+      round = new Round(waiting, System.nanoTime(), new CompletableFuture<>());
       waiting = new ArrayList<>();
+      running = round;
     } finally {
       lock.unlock();
     }
-    return callers.isEmpty() ? null : new Round(callers, System.nanoTime(), ask());
+    ask(round.index());
+    return round;
   }
 
-  private CompletableFuture<Void> ask() {
-    return CompletableFuture.completedFuture(null).thenCompose(now -> log.readIndex());
-  }
-
-  /** Waits until the read index is applied here. Returns null then, or else the error. */
-  private @Nullable ErrorCode awaitIndex(Round round) {
-    CompletableFuture<Void> index = round.index();
-    try {
-      while (!round.callers().stream().allMatch(caller -> caller.passed().isDone())) {
-        try {
-          index.get(RETRY_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
-          return null;
-        } catch (TimeoutException e) {
-          failLate();
-        } catch (ExecutionException e) {
-          if (closed || !(e.getCause() instanceof RaftLog.RetryableException)) {
-            return closed ? ErrorCode.STOPPED : ErrorCode.TIMEOUT;
-          }
-          TaskScope.pause(RETRY_INTERVAL.toNanos());
-          failLate();
-          index = ask();
-        }
-      }
-      return ErrorCode.TIMEOUT;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return ErrorCode.STOPPED;
+  /** Asks for a round's read index, until there is one or the round is given up. */
+  private void ask(CompletableFuture<Void> index) {
+    if (index.isDone()) {
+      return;
     }
+    var unused =
+        CompletableFuture.completedFuture(null)
+            .thenCompose(now -> log.readIndex())
+            .whenComplete(
+                (applied, failure) -> {
+                  if (failure == null) {
+                    index.complete(null);
+                  } else if (!closed
+                      && Failures.cause(failure) instanceof RaftLog.RetryableException) {
+                    after(RETRY_INTERVAL, () -> ask(index));
+                  } else {
+                    index.completeExceptionally(failure);
+                  }
+                });
+  }
+
+  /** Runs an action after a delay. If the timer ends first, all callers fail instead. */
+  private void after(Duration delay, Runnable action) {
+    var unused =
+        timer
+            .delay(delay)
+            .whenComplete(
+                (paused, stopped) -> {
+                  if (stopped == null) {
+                    action.run();
+                  } else {
+                    failAll(ErrorCode.STOPPED);
+                  }
+                });
   }
 
   private void pass(Round round) {
@@ -239,22 +253,62 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
     }
   }
 
-  private void failLate() {
-    long now = System.nanoTime();
-    fail(caller -> caller.isLate(now) && !caller.passed().isDone(), ErrorCode.TIMEOUT);
-  }
-
-  /** Fails callers of the running round, and of the next one. */
-  private void fail(Predicate<Caller> chosen, ErrorCode code) {
-    List<Caller> failed;
+  /** Sets the alarm for a sweep, unless it is early enough. */
+  private void sweepWithin(long nanos) {
+    long delay = Math.clamp(nanos, RETRY_INTERVAL.toNanos(), SWEEP_DELAY_MAX.toNanos());
     lock.lock();
     try {
-      failed = Stream.concat(running.stream(), waiting.stream()).filter(chosen).toList();
+      long now = System.nanoTime();
+      if (sweepNanos - now > 0 && sweepNanos - now <= delay && !timer.hasEnded()) {
+        return;
+      }
+      sweepNanos = now + delay;
+    } finally {
+      lock.unlock();
+    }
+    after(Duration.ofNanos(delay), this::sweep);
+  }
+
+  /** Fails the callers whose time is over, and sets the alarm for the others. */
+  private void sweep() {
+    long now = System.nanoTime();
+    // First, because the dependents of a failed caller may block.
+    callers().stream()
+        .mapToLong(caller -> caller.nanosLeft(now))
+        .filter(left -> left > 0)
+        .min()
+        .ifPresent(this::sweepWithin);
+    fail(caller -> caller.nanosLeft(now) <= 0, ErrorCode.TIMEOUT);
+  }
+
+  /** Returns the callers of the running round, and of the next one. */
+  private List<Caller> callers() {
+    lock.lock();
+    try {
+      List<Caller> all = new ArrayList<>(running == null ? List.of() : running.callers());
+      all.addAll(waiting);
+      return all;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Fails callers, and gives up the running round if it has no other caller. */
+  private void fail(Predicate<Caller> chosen, ErrorCode code) {
+    List<Caller> failed;
+    Round round;
+    lock.lock();
+    try {
+      failed = callers().stream().filter(chosen.and(caller -> !caller.passed().isDone())).toList();
       waiting.removeIf(chosen);
+      round = running;
     } finally {
       lock.unlock();
     }
     failed.forEach(caller -> caller.fail(code));
+    if (round != null && round.callers().stream().allMatch(caller -> caller.passed().isDone())) {
+      round.index().cancel(false);
+    }
   }
 
   /** Accepts no more callers. The waiting ones get their answers, or fail after a moment. */
@@ -266,14 +320,13 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
         return;
       }
       closed = true;
-      if (running.isEmpty() && waiting.isEmpty()) {
+      if (running == null && waiting.isEmpty()) {
         return;
       }
     } finally {
       lock.unlock();
     }
-    var unused =
-        timer.delay(closingMax).whenComplete((paused, stopped) -> failAll(ErrorCode.STOPPED));
+    after(closingMax, () -> failAll(ErrorCode.STOPPED));
   }
 
   /** Fails all callers that wait now. */

@@ -142,6 +142,34 @@ final class ReadBarrierTest {
   }
 
   @Test
+  void aRoundEndsWithItsLastCallerAndItsLateAnswerServesNobody() throws Exception {
+    ReadBarrier barrier = barrier(10, LONG);
+    CompletableFuture<Void> hasty = barrier.await(Duration.ofMillis(5));
+    CompletableFuture<Void> abandoned = log.round();
+    CompletableFuture<Void> patient = barrier.await();
+    assertEquals(ErrorCode.TIMEOUT, failure(hasty));
+
+    CompletableFuture<Void> next = log.round();
+    abandoned.complete(null);
+    assertFalse(patient.isDone());
+    next.complete(null);
+    patient.get();
+  }
+
+  @Test
+  void aCallerThatOutlastsASweepStillTimesOut() {
+    ReadBarrier barrier = barrier(10, LONG);
+    CompletableFuture<Void> endless = barrier.await(Duration.ofSeconds(Long.MAX_VALUE));
+    CompletableFuture<Void> first = barrier.await(Duration.ofMillis(50));
+    CompletableFuture<Void> second = barrier.await(Duration.ofMillis(200));
+
+    assertEquals(ErrorCode.TIMEOUT, failure(first));
+    assertEquals(ErrorCode.TIMEOUT, failure(second));
+    assertFalse(endless.isDone());
+    barrier.close();
+  }
+
+  @Test
   void anyOtherFailureEndsTheRoundAndNotTheBarrier() throws Exception {
     ReadBarrier barrier = barrier(10, LONG);
     CompletableFuture<Void> caller = barrier.await();

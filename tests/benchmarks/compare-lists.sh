@@ -77,6 +77,8 @@ column() { # head keys
   rm -f "$file"
   fill "$2" "$VALUE_SIZE"
   say "$1: filled in $((SECONDS - began)) s"
+  # The table shows repeated lists. MetaStore builds its key index after the first list of keys.
+  bench list --key-space "$2" --val-size "$VALUE_SIZE" --lists keys --warmup 0s --total 1 --give-up 120s >/dev/null || status=1
   sleep "$SETTLE"
   if ! bench list --key-space "$2" --val-size "$VALUE_SIZE" --page-size "$PAGE_SIZE" --lists "$LISTS" \
     --warmup "$WARMUP" --duration "$DURATION" --give-up 120s ${PUTS_DURING:+--puts-during "$PUTS_DURING"} \

@@ -80,7 +80,7 @@ class DamagedStoreIT {
       cluster.awaitPublished();
       String name = cluster.follower();
       long id = cluster.node(name).consensus().memberId();
-      // Otherwise the key indexer would read the intact records into the cache after the start.
+      // Otherwise a background task could read the intact records into the cache after the start.
       settle(cluster.node(name), revision);
       cluster.stop(name);
       Path file = dataFile(cluster.data(name));

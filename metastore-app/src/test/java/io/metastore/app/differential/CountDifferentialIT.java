@@ -60,6 +60,13 @@ final class CountDifferentialIT {
         for (int round = 0; round < 60; round++) {
           both.compare(puts().build());
         }
+        // A long list of keys makes the member build its key index.
+        both.compare(
+            RangeRequest.newBuilder()
+                .setKey(ByteString.copyFrom(new byte[1]))
+                .setRangeEnd(ByteString.copyFrom(new byte[1]))
+                .setKeysOnly(true)
+                .build());
         server.awaitLine(BUILT);
         run(both);
         // A physical compaction flushes, so the restart finds an index that is behind the log.

@@ -237,7 +237,7 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
             .whenComplete(
                 (paused, stopped) -> {
                   if (stopped == null) {
-                    action.run();
+                    timer.execute(action); // this future would hide a failure
                   } else {
                     failAll(ErrorCode.STOPPED);
                   }

@@ -3,12 +3,15 @@ package io.metastore.raft.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.task.Burst;
+import io.metastore.core.task.ScopeTimer;
+import io.metastore.core.task.TaskScope;
 import io.metastore.raft.Nodes;
 import io.metastore.raft.TestTimer;
 import java.time.Duration;
@@ -159,14 +162,38 @@ final class ReadBarrierTest {
   @Test
   void aCallerThatOutlastsASweepStillTimesOut() {
     ReadBarrier barrier = barrier(10, LONG);
+    CompletableFuture<Void> first = barrier.await(Duration.ofMillis(300));
+    CompletableFuture<Void> second = barrier.await(Duration.ofMillis(600));
     CompletableFuture<Void> endless = barrier.await(Duration.ofSeconds(Long.MAX_VALUE));
-    CompletableFuture<Void> first = barrier.await(Duration.ofMillis(50));
-    CompletableFuture<Void> second = barrier.await(Duration.ofMillis(200));
 
     assertEquals(ErrorCode.TIMEOUT, failure(first));
     assertEquals(ErrorCode.TIMEOUT, failure(second));
     assertFalse(endless.isDone());
     barrier.close();
+  }
+
+  @Test
+  void noCallerWaitsAfterTheEndOfTheTimer() {
+    ReadBarrier barrier;
+    CompletableFuture<Void> caller;
+    try (TaskScope scope = TaskScope.open("test")) {
+      ScopeTimer timer = ScopeTimer.start(scope);
+      timer.delay(Duration.ZERO).join();
+      barrier = new ReadBarrier(log, timer, 10, LONG, metrics);
+      caller = barrier.await();
+    }
+    assertEquals(ErrorCode.STOPPED, failure(caller));
+    assertEquals(ErrorCode.STOPPED, failure(barrier.await()));
+  }
+
+  @Test
+  void theThreadWithALateAnswerDoesNotRunTheReads() throws Exception {
+    CompletableFuture<Thread> reader =
+        barrier(10, LONG).await().thenApply(unused -> Thread.currentThread());
+    TestTimer.SHARED.delay(Duration.ofMillis(25)).get();
+
+    log.round().complete(null);
+    assertNotSame(Thread.currentThread(), reader.get());
   }
 
   @Test

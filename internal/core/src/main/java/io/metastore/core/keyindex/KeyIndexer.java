@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * read and no purge waits for it: where the index lags, a reader scans.
  *
  * <p>Passes begin only for a while after a scan has wanted the index. An index that nobody wants
- * stays until a purge has passed its position, and is then removed.
+ * stays until a compaction has passed its position, and is then removed.
  *
  * <p>One thread runs it.
  */
@@ -45,6 +45,9 @@ public final class KeyIndexer {
   /** Store and state that need no pass, so that an idle member does not ask its engine again. */
   private record Indexed(KnownCounts store, StoreState state) {}
 
+  /** Store that has no rows of the index to remove before its next compaction. */
+  private record Kept(KnownCounts store, long compactedRevision) {}
+
   private final Supplier<PublishedView> views;
   private final OperationCounts counts;
   private final LongSupplier nanoTime;
@@ -53,8 +56,7 @@ public final class KeyIndexer {
   private long rate;
   private @Nullable Indexed indexed;
   private long wantedUntilNanos;
-  // The store that is known to have no rows of the index.
-  private @Nullable KnownCounts withoutIndex;
+  private @Nullable Kept kept;
 
   /**
    * Creates an indexer. {@link #start} starts it.
@@ -98,18 +100,23 @@ public final class KeyIndexer {
     long now = nanoTime.getAsLong();
     if (view.pollKeyIndexWanted()) {
       wantedUntilNanos = now + WANTED_NANOS;
-      withoutIndex = null;
+      kept = null;
     }
     return wantedUntilNanos - now > 0;
   }
 
-  /** Returns deletes for a part of an index that no reader can use. It may name deleted keys. */
+  /** Returns deletes for a part of an index that a compaction has passed. */
   private WriteBatch removalIfOutdated(PublishedView view) {
-    if (view.knownCounts().equals(withoutIndex) || KeyIndexRows.position(view.view()).isPresent()) {
+    Kept now = new Kept(view.knownCounts(), view.compactedRevision());
+    if (now.equals(kept)) {
       return new WriteBatch();
     }
-    WriteBatch removal = KeyIndexRows.removal(view.view());
-    withoutIndex = removal.isEmpty() ? view.knownCounts() : null;
+    boolean usable =
+        KeyIndexRows.position(view.view())
+            .filter(position -> position.main() >= now.compactedRevision())
+            .isPresent();
+    WriteBatch removal = usable ? new WriteBatch() : KeyIndexRows.removal(view.view());
+    kept = removal.isEmpty() ? now : null;
     return removal;
   }
 

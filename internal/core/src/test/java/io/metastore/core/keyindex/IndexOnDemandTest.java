@@ -62,7 +62,7 @@ final class IndexOnDemandTest {
   }
 
   @Test
-  void onlyALongListOfKeysBuildsTheIndex() throws Exception {
+  void aLongListOfKeysBuildsTheIndexButNeitherAShortOneNorOneWithValues() throws Exception {
     store.all(0);
     store.range(Texts.range("k10", "k11").setKeysOnly(true).build());
     assertFalse(works());

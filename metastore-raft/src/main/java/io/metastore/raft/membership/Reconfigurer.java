@@ -1,5 +1,6 @@
 package io.metastore.raft.membership;
 
+import java.util.concurrent.Future;
 import static io.metastore.raft.membership.LeaderTransfers.TRANSFER_MAX;
 
 import io.metastore.api.error.MetastoreException;
@@ -144,7 +145,7 @@ final class Reconfigurer {
       // A removal that has timed out may still be in the log.
       CompletableFuture<Void> applied = log.allApplied();
       deadline.until(() -> applied.isDone() || !log.isLeaderReady());
-      boolean complete = applied.isDone();
+      boolean complete = applied.state() == Future.State.SUCCESS;
       Optional<List<Member>> next =
           NextConfiguration.of(
               now, members.table(), announced, voter -> checks.mayVote(voter, round));

@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis;
 
+import org.apache.ratis.server.DivisionInfo;
 import io.metastore.core.message.Member;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.protocol.logging.LogLine;
@@ -48,13 +49,9 @@ public final class RatisMembership implements ClusterLog {
 
   private static final Duration CHANGE_MAX = Duration.ofSeconds(60);
 
-  /** Wait for the store to have the log up to a configuration. */
-  private record Applied(long index, CompletableFuture<Void> done) {}
-
   private final RatisServer ratis;
   private final ClientId clientId;
   private final AtomicLong calls = new AtomicLong();
-  private volatile @Nullable Applied applied;
 
   /** Creates the membership of a member. It works when the server runs. */
   public RatisMembership(RatisServer ratis) {
@@ -148,16 +145,9 @@ public final class RatisMembership implements ClusterLog {
 
   @Override
   public boolean isLeaderReady() {
-    if (!ratis.division().getInfo().isLeaderReady()) {
-      return false;
-    }
-    long index = ratis.configuration().getLogEntryIndex();
-    Applied known = applied;
-    if (known == null || known.index() != index) {
-      known = new Applied(index, ratis.applied().await(index));
-      applied = known;
-    }
-    return known.done().isDone();
+    DivisionInfo info = ratis.division().getInfo();
+    return info.isLeaderReady()
+        && ratis.configuration().getLogEntryIndex() <= info.getLastAppliedIndex();
   }
 
   @Override

@@ -158,7 +158,6 @@ public final class RatisServer implements AutoCloseable {
                         proposals,
                         new UnappliedEntries(UnappliedEntries.BYTES_MAX, this::awaitRoom),
                         questions,
-                        stateMachine.applied()::await,
                         stateMachine.observer()::stateChanged)))
             .setOption(RaftStorage.StartupOption.RECOVER)
             .setStateMachineRegistry(group -> stateMachine)

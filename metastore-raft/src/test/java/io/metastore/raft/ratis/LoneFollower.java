@@ -323,7 +323,6 @@ public final class LoneFollower implements AutoCloseable {
         entry -> CompletableFuture.completedFuture(null),
         new UnappliedEntries(0, this::applied),
         CompletableFuture::completedFuture,
-        this::applied,
         () -> election.run());
   }
 

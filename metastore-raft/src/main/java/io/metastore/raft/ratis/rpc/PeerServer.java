@@ -73,7 +73,6 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
    * @param proposals appends an entry that another member has sent to this one as the leader
    * @param unapplied entries of other members as the leader that are not applied
    * @param questions answers questions outside the log
-   * @param applied waits until the store has applied the log up to an index
    * @param election called when this member asks for a vote or has answered, and so may have lost
    *     its leader
    */
@@ -81,7 +80,6 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
       Function<byte[], CompletableFuture<Void>> proposals,
       UnappliedEntries unapplied,
       Function<byte[], CompletableFuture<byte[]>> questions,
-      LongFunction<CompletableFuture<Void>> applied,
       Runnable election) {}
 
   private final RpcType type;

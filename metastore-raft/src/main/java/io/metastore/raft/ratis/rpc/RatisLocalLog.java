@@ -105,8 +105,7 @@ final class RatisLocalLog implements LocalLog {
     RaftConfiguration now = division.getRaftConf();
     return division.getInfo().isLeaderReady()
             && now.getPreviousPeers().isEmpty()
-            && peers.receivers().applied().apply(now.getLogEntryIndex()).state()
-                == Future.State.SUCCESS
+            && now.getLogEntryIndex() <= division.getInfo().getLastAppliedIndex()
         ? OptionalLong.of(now.getLogEntryIndex())
         : OptionalLong.empty();
   }

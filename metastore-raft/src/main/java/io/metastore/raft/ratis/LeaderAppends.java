@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis;
 
+import java.util.function.Predicate;
 import io.metastore.raft.log.RaftLog.Appended;
 import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.raft.transport.Frame;
@@ -21,14 +22,14 @@ final class LeaderAppends {
   private static final int GROUP_BYTES_MAX = Frame.BODY_BYTES_MAX - (64 << 10);
 
   private final RatisServer ratis;
+  private final PublishedState state;
   // Members that apply entries in Ratis' own way need a client and a call that no other entry has.
   private final ByteString client = ClientId.randomId().toByteString();
   private final AtomicLong calls = new AtomicLong();
-  private final Map<LeaderLog.Position, CompletableFuture<Void>> unapplied =
-      new ConcurrentHashMap<>();
 
-  LeaderAppends(RatisServer ratis) {
+  LeaderAppends(RatisServer ratis, PublishedState state) {
     this.ratis = ratis;
+    this.state = state;
   }
 
   /** Appends a group of entries to the log of this member. */
@@ -56,41 +57,22 @@ final class LeaderAppends {
 
   private CompletableFuture<Void> applied(LeaderLog.Position position) {
     CompletableFuture<Void> outcome = new CompletableFuture<>();
-    unapplied.put(position, outcome);
+    Predicate<PublishedState.State> leads = now -> now.leads() && now.term() == position.term();
     var unused =
         ratis
             .applied()
             .await(position.index())
             .whenComplete(
                 (done, failure) -> {
-                  unapplied.remove(position);
                   // In a later term, another entry may have taken the position.
-                  if (failure == null && leads(position.term())) {
+                  if (failure == null && leads.test(state.get())) {
                     outcome.complete(null);
                   } else {
                     outcome.completeExceptionally(notLeading());
                   }
                 });
-    if (!leads(position.term())) {
-      failDeposed();
-    }
+    state.failUnless(leads, outcome);
     return outcome;
-  }
-
-  private boolean leads(long term) {
-    DivisionInfo info = ratis.division().getInfo();
-    return info.isLeader() && info.getCurrentTerm() == term;
-  }
-
-  /** Fails the unapplied groups of terms in which this member no longer leads. */
-  void failDeposed() {
-    unapplied.forEach(
-        (position, outcome) -> {
-          if (!leads(position.term())) {
-            unapplied.remove(position);
-            outcome.completeExceptionally(notLeading());
-          }
-        });
   }
 
   private static RetryableException notLeading() {

@@ -15,18 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /** Requests of a member to its leader: entries, and questions for read indexes. Thread-safe. */
-@SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
-final class LeaderLinks {
-  private final RatisServer ratis;
-  private final Duration timeout;
-  // Requests without an outcome, each with the leader that was asked.
-  private final Map<CompletableFuture<byte[]>, RaftPeerId> pending = new ConcurrentHashMap<>();
-
-  LeaderLinks(RatisServer ratis, Duration timeout) {
-    this.ratis = ratis;
-    this.timeout = timeout;
-  }
-
+record LeaderLinks(RatisServer ratis, PublishedState state, Duration timeout) {
   /** Sends an entry. Every failure is a {@link RetryableException}. */
   CompletableFuture<byte[]> propose(RaftPeerId leader, byte[] entry) {
     return askLeader(leader, RequestKind.PROPOSAL, entry);
@@ -62,23 +51,8 @@ final class LeaderLinks {
                 failure ->
                     CompletableFuture.failedFuture(
                         new RetryableException("the leader did not answer", failure)));
-    pending.put(outcome, leader);
-    var unused = outcome.whenComplete((answer, failure) -> pending.remove(outcome));
-    // The news of a change may have passed since the caller has chosen the leader.
-    if (!leader.equals(ratis.division().getInfo().getLeaderId())) {
-      abandonDeposed();
-    }
+    // The connection to a deposed leader stays open.
+    state.failUnless(now -> leader.equals(now.leader()), outcome);
     return outcome;
-  }
-
-  /** Fails the requests to every member but the present leader. Their connections stay open. */
-  void abandonDeposed() {
-    RaftPeerId leader = ratis.division().getInfo().getLeaderId();
-    pending.forEach(
-        (outcome, asked) -> {
-          if (!asked.equals(leader)) {
-            outcome.completeExceptionally(new RetryableException("the leader has changed", null));
-          }
-        });
   }
 }

@@ -1,5 +1,9 @@
 package io.metastore.raft.ratis;
 
+import io.metastore.raft.log.RaftLog.RetryableException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import io.metastore.raft.ratis.peer.RatisIds;
 import java.util.List;
 import java.util.Objects;
@@ -40,11 +44,16 @@ final class PublishedState {
       RaftPeerRole role,
       boolean ready,
       RaftConfiguration configuration,
-      CompletableFuture<Void> replaced) {}
+      CompletableFuture<Void> replaced) {
+    boolean leads() {
+      return role == RaftPeerRole.LEADER;
+    }
+  }
 
   private final Supplier<RaftServer.Division> division;
   private final Executor executor;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private final Map<CompletableFuture<?>, Predicate<State>> requests = new ConcurrentHashMap<>();
   private final AtomicReference<@Nullable State> published = new AtomicReference<>();
 
   /** The executor calls the listeners, because a reader may hold the monitor of Ratis' server. */
@@ -56,6 +65,21 @@ final class PublishedState {
   /** Adds a listener, which must not block. */
   void onChange(Runnable listener) {
     listeners.add(listener);
+  }
+
+  /** Fails a request with a {@link RetryableException} once the state is not valid for it. */
+  @SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
+  void failUnless(Predicate<State> valid, CompletableFuture<?> outcome) {
+    requests.put(outcome, valid);
+    var unused = outcome.whenComplete((done, failure) -> requests.remove(outcome));
+    // The news of a change may have passed since the caller has read the state.
+    check(outcome, valid);
+  }
+
+  private void check(CompletableFuture<?> outcome, Predicate<State> valid) {
+    if (!valid.test(get())) {
+      outcome.completeExceptionally(new RetryableException("the leader has changed", null));
+    }
   }
 
   /** Returns the present state. */
@@ -87,6 +111,7 @@ final class PublishedState {
   }
 
   private void announce(@Nullable State before) {
+    requests.forEach(this::check);
     listeners.forEach(Runnable::run);
     if (before != null) {
       before.replaced().complete(null);

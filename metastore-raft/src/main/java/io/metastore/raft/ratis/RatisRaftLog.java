@@ -61,12 +61,10 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
     this.electionTimeout = electionTimeout;
     this.connections = new Connections(System.nanoTime(), electionTimeout.toMillis());
     this.timer = timer;
-    this.appends = new LeaderAppends(ratis);
     this.stage = stage;
-    this.links = new LeaderLinks(ratis, timeout);
-    state = new PublishedState(ratis::division, timer);
-    onChange(appends::failDeposed);
-    onChange(links::abandonDeposed);
+    this.state = new PublishedState(ratis::division, timer);
+    this.appends = new LeaderAppends(ratis, state);
+    this.links = new LeaderLinks(ratis, state, timeout);
     onChange(stage::leadershipChanged);
   }
 
@@ -92,7 +90,7 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
   @Override
   public Appended append(byte[] group) {
     State now = state.get();
-    if (now.ready() || now.role() != RaftPeerRole.LEADER) {
+    if (now.ready() || !now.leads()) {
       return appends.append(group);
     }
     return Appended.of(
@@ -191,7 +189,7 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
     }
     return ratis.division().getCommitInfos().stream()
         .filter(
-            info -> !ratis.isReplica(RatisIds.member(RaftPeerId.valueOf(info.getServer().getId()))))
+            info -> !ratis.isReplica(RatisIds.member(info.getServer())))
         .mapToLong(CommitInfoProto::getCommitIndex)
         .min()
         .orElse(-1);
@@ -239,7 +237,7 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
   @Override
   public boolean hasQuorum() {
     State now = state.get();
-    if (now.role() == RaftPeerRole.LEADER) {
+    if (now.leads()) {
       Followers followers = ratis.followers();
       List<Long> others = otherVoters();
       long active = others.stream().filter(m -> followers.isActive(m, electionTimeout)).count();
@@ -260,7 +258,7 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
   @Override
   public boolean isConnectedSince(long nanos) {
     State now = state.get();
-    if (now.role() == RaftPeerRole.LEADER) {
+    if (now.leads()) {
       return connections.majoritySince(otherVoters(), nanos);
     }
     long leader = now.leaderId();
@@ -280,15 +278,9 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
           .forEach((member, silent) -> connections.heard(member, silent, now));
       return;
     }
-    RoleInfoProto role = info.getRoleInfoProto();
-    if (role.hasFollowerInfo() && role.getFollowerInfo().hasLeaderInfo()) {
-      ServerRpcProto leader = role.getFollowerInfo().getLeaderInfo();
-      if (!leader.getId().getId().isEmpty()) {
-        connections.heard(
-            RatisIds.member(RaftPeerId.valueOf(leader.getId().getId())),
-            leader.getLastRpcElapsedTimeMs(),
-            now);
-      }
+    ServerRpcProto leader = info.getRoleInfoProto().getFollowerInfo().getLeaderInfo();
+    if (!leader.getId().getId().isEmpty()) {
+      connections.heard(RatisIds.member(leader.getId()), leader.getLastRpcElapsedTimeMs(), now);
     }
   }
 

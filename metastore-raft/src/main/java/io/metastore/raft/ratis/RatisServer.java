@@ -338,7 +338,7 @@ public final class RatisServer implements AutoCloseable {
     Map<Long, Long> silent = new HashMap<>();
     Map<Long, Long> match = new HashMap<>();
     for (int i = 0; i < infos.size(); i++) {
-      long id = RatisIds.member(RaftPeerId.valueOf(infos.get(i).getId().getId()));
+      long id = RatisIds.member(infos.get(i).getId());
       silent.put(id, infos.get(i).getLastRpcElapsedTimeMs());
       // Both lists are in the order of Ratis' log appenders. If a member came or went between the
       // two calls, their lengths differ.

@@ -238,7 +238,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     RaftPeerProto leader = role.getFollowerInfo().getLeaderInfo().getId();
     return listener
         .fetchSnapshot(
-            RatisIds.member(RaftPeerId.valueOf(leader.getId())),
+            RatisIds.member(leader),
             leader.getAddress(),
             firstInLog.getIndex())
         .thenApply(state -> TermIndex.valueOf(state.appliedTerm(), state.appliedIndex()));

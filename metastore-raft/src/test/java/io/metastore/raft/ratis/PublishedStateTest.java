@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis;
 
+import io.metastore.raft.log.RaftLog.RetryableException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -85,6 +86,26 @@ final class PublishedStateTest {
     ratis.put("isLeaderReady", true);
     assertTrue(published.get().ready());
     assertTrue(elected.replaced().isDone());
+  }
+
+  @Test
+  void aRequestFailsOnceTheStateIsNotValidForIt(@TempDir Path folder) throws Exception {
+    try (LoneFollower follower = new LoneFollower(folder, false, true)) {
+      Nodes.get(follower.append(LoneFollower.entries(2, 1)));
+      RaftServer.Division division = follower.division();
+      PublishedState published = new PublishedState(() -> division, Runnable::run);
+      follower.election = published::get;
+      CompletableFuture<Void> early = new CompletableFuture<>();
+      published.failUnless(now -> now.leaderId() == 2, early);
+      assertFalse(early.isDone());
+
+      follower.vote(LoneFollower.candidacy(2, 2));
+      assertEquals(RetryableException.class, early.exceptionNow().getClass());
+
+      CompletableFuture<Void> late = new CompletableFuture<>();
+      published.failUnless(now -> now.leaderId() == 2, late);
+      assertEquals(RetryableException.class, late.exceptionNow().getClass());
+    }
   }
 
   /** Returns an object whose methods return what a map has for their names. */

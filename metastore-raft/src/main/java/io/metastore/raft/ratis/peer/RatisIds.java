@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis.peer;
 
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.ratis.file.LogFiles;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -21,6 +22,10 @@ public final class RatisIds {
   /** Returns the member with a peer id. */
   public static long member(RaftPeerId peer) {
     return Long.parseUnsignedLong(peer.toString(), 16);
+  }
+
+  public static long member(RaftPeerProto peer) {
+    return member(RaftPeerId.valueOf(peer.getId()));
   }
 
   public static RaftGroupId group(long clusterId) {

@@ -103,8 +103,8 @@ final class NodeLogListener implements LogListener {
   }
 
   @Override
-  public void fileNotWritten(Path file, IOException cause) {
-    failed.accept(new IOException("cannot write " + file, cause));
+  public void failed(Throwable cause) {
+    failed.accept(cause);
   }
 
   @Override
@@ -152,11 +152,6 @@ final class NodeLogListener implements LogListener {
   }
 
   @Override
-  public void outdated(String because) {
-    failed.accept(new IllegalStateException(because));
-  }
-
-  @Override
   public void snapshotDropped() {
     replacement.drop();
   }
@@ -174,11 +169,11 @@ final class NodeLogListener implements LogListener {
   }
 
   @Override
-  public StoreState installSnapshot() throws IOException {
+  public StoreState installSnapshot() {
     try {
       return replacement.install();
     } catch (IOException | RuntimeException e) {
-      throw new IOException(UNUSABLE_SNAPSHOT, e);
+      throw new StorageException(UNUSABLE_SNAPSHOT, e);
     }
   }
 }

@@ -364,7 +364,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
 
   @Override
   public void ignore(Set<Long> members) {
-    replication.ratis().setUnheard(members);
+    replication.ratis().peers().setUnheard(members);
   }
 
   @Override

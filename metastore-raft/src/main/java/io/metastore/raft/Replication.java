@@ -93,6 +93,7 @@ final class Replication {
   private final Consensus consensus;
   private final Readiness readiness;
   private final Startup startup;
+  private final ClusterLog cluster;
   private final Membership membership;
   private final @Nullable Archiver archiver;
   private final @Nullable StorageException damageAtStart;
@@ -139,7 +140,7 @@ final class Replication {
         replica
             ? new Consensus(guard, guard, log::status, clock)
             : new Consensus(proposer, barrier, log::status, clock);
-    ClusterLog cluster = new RatisMembership(ratis);
+    cluster = new RatisMembership(ratis);
     membership =
         new Membership(options, directory.identity(), cluster, consensus, views, peers, timer);
     log.onChange(membership::changed);
@@ -189,7 +190,6 @@ final class Replication {
         new RatisStateMachine(
             applyLoop, views.state(), flusher::flushed, listener, log, damage != null),
         stage::append,
-        listener::answer,
         timer);
     // The log has the newest configuration, and the store may not.
     if (damage != null && isOnlyVoter()) {
@@ -198,7 +198,7 @@ final class Replication {
   }
 
   private boolean isOnlyVoter() {
-    return new RatisMembership(ratis)
+    return cluster
         .voters().stream()
             .map(Member::getID)
             .toList()
@@ -229,7 +229,7 @@ final class Replication {
     String name = options.member().name();
     var known =
         new OutageLog.Cluster(
-            self, () -> log.status().leaderId(), new RatisMembership(ratis)::voters, this::listed);
+            self, () -> log.status().leaderId(), cluster::voters, this::listed);
     var outages = new OutageLog(name, known, peers, timer);
     LongConsumer lost = member -> options.metrics().peerLost(self, member);
     new PeerHealthLog(
@@ -257,7 +257,7 @@ final class Replication {
 
   /** Returns the members whose clocks count. Many replicas would outvote the voters' clocks. */
   private List<Member> timekeepers() {
-    return new RatisMembership(ratis)
+    return cluster
         .configuration().members().stream()
             .filter(member -> !ratis.isReplica(member.getID()))
             .toList();
@@ -331,7 +331,7 @@ final class Replication {
                 && disks.work()
                 && !views.isDistrusted();
     return new PilotedMember(
-        options, membership, new RatisMembership(ratis), log::status, peers, fit, log::lastEntry);
+        options, membership, cluster, log::status, peers, fit, log::lastEntry);
   }
 
   /** Keeps this member from being elected, and transfers its leadership. */

@@ -16,7 +16,6 @@ import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.lifecycle.ReadinessState.OwnStore;
 import io.metastore.raft.lifecycle.ReadinessState.Stage;
 import io.metastore.raft.options.NodeOptions;
-import io.metastore.raft.ratis.KnownCommits;
 import io.metastore.raft.ratis.RatisLogReader;
 import io.metastore.raft.ratis.RatisRaftLog;
 import io.metastore.raft.ratis.RatisServer;
@@ -153,7 +152,7 @@ public final class Startup implements AutoCloseable {
     readiness.update(state -> state.with(found));
     // A voter waits, because its peers may yet find that its directory is an older copy.
     if (identity.replica() || (leaderMissed && ratis.isIntact())) {
-      KnownCommits.restore(ratis, markedIndex);
+      log.restoreCommit(markedIndex);
     }
   }
 

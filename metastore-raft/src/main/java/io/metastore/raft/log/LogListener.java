@@ -1,5 +1,6 @@
 package io.metastore.raft.log;
 
+import io.metastore.api.storage.StorageException;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.mvcc.StoreState;
 import java.io.IOException;
@@ -26,8 +27,8 @@ public interface LogListener {
   /** Called when the log's disk failed. The node must stop. */
   void logFailed(Throwable cause);
 
-  /** Called when a file beside the log's entries cannot be written. The node must stop. */
-  void fileNotWritten(Path file, IOException cause);
+  /** Called with any other reason why the node must stop. */
+  void failed(Throwable cause);
 
   /** Called when an exception has ended a thread that the log needs. The node must stop. */
   void threadEnded(Thread thread, Throwable cause);
@@ -44,11 +45,6 @@ public interface LogListener {
 
   /** Returns the cluster version of this member's store. */
   VersionRecord version();
-
-  /**
-   * Called when the cluster has a version that this release does not support. The node must stop.
-   */
-  void outdated(String because);
 
   /** Answers a request of another member. */
   CompletableFuture<byte[]> answer(byte[] request);
@@ -77,7 +73,7 @@ public interface LogListener {
    * Replaces the open store by the fetched snapshot. Runs on the apply thread.
    *
    * @return the new state of the store
-   * @throws IOException if there is no snapshot, or it cannot be used. The node must stop
+   * @throws StorageException if there is no snapshot, or it cannot be used. The node must stop
    */
-  StoreState installSnapshot() throws IOException;
+  StoreState installSnapshot();
 }

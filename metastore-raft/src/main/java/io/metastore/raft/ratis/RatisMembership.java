@@ -209,8 +209,9 @@ public final class RatisMembership implements ClusterLog {
       routes.addUrls(PeerUrls.of(member));
       routes.addMember(member.getID(), PeerUrls.address(member));
       setRole(member);
+      // The configuration has the addresses that the members had when they were added.
+      ratis.peers().setAddress(peer(member));
     }
-    ratis.updateAddresses(members.stream().map(RatisMembership::peer).toList());
   }
 
   private void setRole(Member member) {
@@ -248,7 +249,7 @@ public final class RatisMembership implements ClusterLog {
     try {
       RaftClientReply reply =
           ratis
-              .server()
+              .division().getRaftServer()
               .setConfigurationAsync(request)
               .get(CHANGE_MAX.toMillis(), TimeUnit.MILLISECONDS);
       if (!reply.isSuccess()) {

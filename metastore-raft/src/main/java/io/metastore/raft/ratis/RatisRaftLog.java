@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis;
 
+import org.apache.ratis.server.impl.FollowerLog;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.LastEntry;
 import io.metastore.core.task.ScopeTimer;
@@ -227,6 +228,13 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
   /** Returns the term and index of the last entry of this member's log. */
   public LastEntry lastEntry() {
     return LastEntries.of(ratis.division());
+  }
+
+  /** Tells Ratis the commit index of an earlier run, which it does not store. May be repeated. */
+  public void restoreCommit(long index) {
+    if (info().isAlive()) {
+      FollowerLog.commit(ratis.division(), index);
+    }
   }
 
   /** Waits until the store has all entries up to an index. Fails if the node stops before. */

@@ -1,5 +1,7 @@
 package io.metastore.raft.ratis;
 
+import io.metastore.core.task.TaskScope;
+import org.apache.ratis.server.raftlog.segmented.LogWorkers;
 import io.metastore.core.consensus.Backlog;
 import io.metastore.core.task.Carriers;
 import io.metastore.core.task.ScopeTimer;
@@ -62,13 +64,9 @@ import org.jspecify.annotations.Nullable;
 public final class RatisServer implements AutoCloseable {
   private static final Duration WAKE_INTERVAL = Duration.ofMillis(2);
 
-  private record Running(
-      RaftServer server, RaftServer.Division division, RatisStateMachine stateMachine) {}
-
   private final NodeOptions options;
   private final DataDirectory.Identity identity;
   private final Path logDirectory;
-  private final RaftProperties properties;
   private final RaftPeerId peerId;
   private final RaftGroupId groupId;
   private final LocalPeer localPeer;
@@ -77,7 +75,7 @@ public final class RatisServer implements AutoCloseable {
   private final boolean alone;
   private final LocalMember.EarlierRuns earlierRuns;
   // Null until the start.
-  private volatile @Nullable Running running;
+  private volatile RaftServer.@Nullable Division running;
 
   /**
    * Creates a server without starting it.
@@ -97,7 +95,6 @@ public final class RatisServer implements AutoCloseable {
     this.options = options;
     this.identity = directory.identity();
     this.logDirectory = directory.log();
-    this.properties = RatisSettings.of(options, directory.log(), alone);
     this.peerId = RatisIds.peer(identity.memberId());
     this.groupId = RatisIds.group(identity.clusterId());
     this.localPeer = localPeer;
@@ -114,7 +111,6 @@ public final class RatisServer implements AutoCloseable {
    *
    * @param address host and port of this member's peer port, for the other members
    * @param proposals appends an entry that another member has sent to this one as the leader
-   * @param questions answers other members' questions outside the log
    * @throws IOException if the log cannot be read or written, or the member runs already
    * @throws StartException if the record of its incarnation is damaged
    */
@@ -122,7 +118,6 @@ public final class RatisServer implements AutoCloseable {
       String address,
       RatisStateMachine stateMachine,
       Function<byte[], CompletableFuture<Void>> proposals,
-      Function<byte[], CompletableFuture<byte[]>> questions,
       ScopeTimer timer)
       throws IOException, StartException {
     LogListener listener = stateMachine.listener();
@@ -132,7 +127,7 @@ public final class RatisServer implements AutoCloseable {
     RatisMetrics.receive(groupName(), options.metrics(), logDisk);
     AtomicFileOutputStream.watch(
         logDirectory,
-        new AtomicFileOutputStream.Watch(() -> logDisk.write()::close, listener::fileNotWritten));
+        new AtomicFileOutputStream.Watch(() -> logDisk.write()::close, (file, cause) -> listener.failed(new IOException("cannot write " + file, cause))));
     List<RaftPeer> founders = new ArrayList<>();
     if (identity.learner()) {
       founders.add(RatisIds.raftPeer(identity.memberId(), address, true));
@@ -143,7 +138,7 @@ public final class RatisServer implements AutoCloseable {
         RaftServer.newBuilder()
             .setServerId(peerId)
             .setGroup(RaftGroup.valueOf(groupId, founders))
-            .setProperties(properties)
+            .setProperties(RatisSettings.of(options, logDirectory, alone))
             .setParameters(
                 PeerRpc.parameters(
                     new PeerSettings(
@@ -157,21 +152,21 @@ public final class RatisServer implements AutoCloseable {
                     new PeerServer.Receivers(
                         proposals,
                         new UnappliedEntries(UnappliedEntries.BYTES_MAX, this::awaitRoom),
-                        questions,
+                        listener::answer,
                         stateMachine.observer()::stateChanged)))
             .setOption(RaftStorage.StartupOption.RECOVER)
             .setStateMachineRegistry(group -> stateMachine)
             .setThreadGroup(threads)
             .build();
     try {
-      Running built = new Running(server, server.getDivision(groupId), stateMachine);
+      RaftServer.Division built = server.getDivision(groupId);
       // This is set before the start, because the start calls the state machine.
       running = built;
       server.start();
-      stateMachine.follow(PrivateAccess.updater(built.division()));
+      stateMachine.follow(PrivateAccess.updater(built));
       PrivateAccess.stopPauseMonitor(server);
-      threads.watch(built.division().getRaftLog());
-      ConfigurationChanges.resume(built.division());
+      threads.watch(built.getRaftLog());
+      ConfigurationChanges.resume(built);
     } catch (IOException | RuntimeException | Error e) {
       running = null;
       server.close();
@@ -208,7 +203,7 @@ public final class RatisServer implements AutoCloseable {
         earlierRuns,
         LocalMember.Addresses.of(options, address),
         removals,
-        new PeerVersions(listener::version, listener::outdated),
+        new PeerVersions(listener::version, why -> listener.failed(new IllegalStateException(why))),
         failure -> listener.threadEnded(Thread.currentThread(), failure));
   }
 
@@ -221,8 +216,9 @@ public final class RatisServer implements AutoCloseable {
     return peerId + "@" + groupId;
   }
 
-  private Running running() {
-    Running built = running;
+  /** Returns the group's part of the server. */
+  public RaftServer.Division division() {
+    RaftServer.Division built = running;
     if (built == null) {
       throw new IllegalStateException("the log is not started yet");
     }
@@ -249,8 +245,8 @@ public final class RatisServer implements AutoCloseable {
 
   /** Returns true while this member is the leader. */
   public boolean leads() {
-    Running built = running;
-    return built != null && built.division().getInfo().isLeader();
+    RaftServer.Division built = running;
+    return built != null && built.getInfo().isLeader();
   }
 
   /** Returns true if the table of members marks a member as a replica. */
@@ -260,7 +256,7 @@ public final class RatisServer implements AutoCloseable {
 
   /** Returns the index up to which the store has the log. */
   AppliedIndex applied() {
-    return running().stateMachine().applied();
+    return ((RatisStateMachine) division().getStateMachine()).applied();
   }
 
   /** Returns the size of the entries that this member has received and not applied. */
@@ -284,12 +280,7 @@ public final class RatisServer implements AutoCloseable {
 
   /** Returns the transport to the other members. */
   public PeerServer peers() {
-    return (PeerServer) server().getServerRpc();
-  }
-
-  /** See {@link io.metastore.raft.transport.IncomingConnections#setUnheard}. */
-  public void setUnheard(Set<Long> members) {
-    peers().setUnheard(members);
+    return (PeerServer) division().getRaftServer().getServerRpc();
   }
 
   /** Keeps this member from being elected, because it stops. It still votes, and may still lead. */
@@ -309,15 +300,6 @@ public final class RatisServer implements AutoCloseable {
 
   RaftGroupId groupId() {
     return groupId;
-  }
-
-  RaftServer server() {
-    return running().server();
-  }
-
-  /** Returns the group's part of the server. */
-  public RaftServer.Division division() {
-    return running().division();
   }
 
   /** Returns the newest configuration in this member's log, committed or not. */
@@ -359,44 +341,21 @@ public final class RatisServer implements AutoCloseable {
     return address(member).map(address -> new PeerAddress(member, address));
   }
 
-  /**
-   * Connects to the other members by these addresses from now on. Ratis uses the addresses in the
-   * log's configuration, which the members had when they were added.
-   */
-  void updateAddresses(List<RaftPeer> peers) {
-    peers.forEach(peers()::setAddress);
-  }
-
   @Override
   public void close() throws IOException {
     RatisMetrics.forget(groupName());
     AtomicFileOutputStream.forget(logDirectory);
-    Running built = running;
-    if (built != null) {
-      close(built);
+    RaftServer.Division built = running;
+    if (built == null) {
+      return;
     }
-  }
-
-  private void close(Running built) throws IOException {
-    AtomicBoolean closed = new AtomicBoolean();
-    // This thread belongs to no scope, because it ends with this method.
-    Thread waking =
-        Carriers.threads().name(options.member().name() + "/wake-log").start(() -> wakeLog(closed));
-    try {
+    LogWorkers workers = PrivateAccess.logWorkers(built.getRaftLog());
+    try (TaskScope waking = TaskScope.openIndependent(options.member().name())) {
+      waking.forkEvery("wake-log", WAKE_INTERVAL, workers::wake);
       peers().endTasks();
-      PrivateAccess.logWorkers(built.division().getRaftLog()).endEviction();
-      built.division().close();
-    } finally {
-      closed.set(true);
-      LockSupport.unpark(waking);
+      workers.endEviction();
+      built.close();
     }
-    built.server().close();
-  }
-
-  private void wakeLog(AtomicBoolean closed) {
-    while (!closed.get()) {
-      PrivateAccess.logWorkers(division().getRaftLog()).wake();
-      LockSupport.parkNanos(WAKE_INTERVAL.toNanos());
-    }
+    built.getRaftServer().close();
   }
 }

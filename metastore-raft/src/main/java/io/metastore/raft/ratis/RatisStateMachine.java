@@ -268,20 +268,12 @@ public final class RatisStateMachine extends BaseStateMachine {
   public void reinitialize() throws IOException {
     if (updater != null) {
       install(); // ours calls on the commit stage
-    } else if (!awaitStore() || !applyLoop.runBetweenDrains(this::installUnchecked).join()) {
+    } else if (!awaitStore() || !applyLoop.runBetweenDrains(this::install).join()) {
       throw new IOException("the commit stage has ended");
     }
   }
 
-  private void installUnchecked() {
-    try {
-      install();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private void install() throws IOException {
+  private void install() {
     StoreState installed = listener.installSnapshot();
     position(installed).ifPresent(this::setLastAppliedTermIndex);
     applied.advance(installed.appliedIndex());

@@ -1,5 +1,6 @@
 package io.metastore.raft.join;
 
+import io.metastore.core.task.Failures;
 import io.metastore.api.host.Backoff;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
@@ -120,10 +121,7 @@ public final class PeerPoll {
 
   /** Returns the message of the root cause. */
   private static String reason(Exception e) {
-    Throwable cause = e;
-    while (cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+    Throwable cause = Failures.chain(e).toList().getLast();
     return cause instanceof TimeoutException ? "timed out" : String.valueOf(cause.getMessage());
   }
 

@@ -1,5 +1,6 @@
 package io.metastore.raft.maintenance;
 
+import io.metastore.core.task.Chore;
 import io.metastore.core.lease.LeaseExpirer;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
@@ -55,25 +56,12 @@ public final class DiskGuard {
 
   /** Starts the task in a scope. */
   public void start(TaskScope scope) {
+    long pauseNanos = limit.toNanos() / WatchedDisk.LOOKS_IN_LIMIT;
     // A platform thread: each wake-up of a virtual one wakes two or three threads of an idle JVM.
-    scope.forkPlatformRetrying("disk-guard", () -> lookLoop(scope));
+    scope.forkPlatformRetrying("disk-guard", Chore.every(() -> pauseNanos, () -> look(scope)));
   }
 
-  private void lookLoop(TaskScope scope) throws InterruptedException {
-    while (true) {
-      TaskScope.pause(limit.toNanos() / WatchedDisk.LOOKS_IN_LIMIT);
-      look();
-      for (WatchedDisk disk : parts.disks().all()) {
-        // Most disks never need a probe, so its thread starts with the first one.
-        if (disk.isProbeDue() && !probed.contains(disk)) {
-          scope.forkRetrying(disk.name() + "-disk-probe", disk::probeLoop);
-          probed.add(disk);
-        }
-      }
-    }
-  }
-
-  private void look() throws InterruptedException {
+  private void look(TaskScope scope) throws InterruptedException {
     long now = System.nanoTime();
     parts.disks().all().forEach(disk -> look(disk, now - lastLook));
     lastLook = now;
@@ -81,6 +69,13 @@ public final class DiskGuard {
     parts.disks().log().lookForSlowWrite();
     if (parts.log().status().isLeader()) {
       handover.consider(limit);
+    }
+    for (WatchedDisk disk : parts.disks().all()) {
+      // Most disks never need a probe, so its thread starts with the first one.
+      if (disk.isProbeDue() && !probed.contains(disk)) {
+        scope.forkRetrying(disk.name() + "-disk-probe", disk::probeLoop);
+        probed.add(disk);
+      }
     }
   }
 

@@ -56,7 +56,7 @@ public final class TaskScope implements AutoCloseable {
   private @Nullable Throwable failure;
   // The task whose failure is the first.
   private @Nullable Thread firstFailed;
-  private boolean cancelled;
+  private volatile boolean cancelled; // also read without the lock
   // True if a task failed before the scope was cancelled, and neither a listener nor the owner
   // knows of it.
   private boolean unreported;
@@ -120,7 +120,7 @@ public final class TaskScope implements AutoCloseable {
   }
 
   Task retrying(Task body) {
-    return new RetriedTask(body, this::isCancelled, false);
+    return new RetriedTask(body, () -> cancelled, false);
   }
 
   /** Does the same as {@link #forkRetrying}, on a {@linkplain #forkPlatform platform thread}. */
@@ -134,16 +134,7 @@ public final class TaskScope implements AutoCloseable {
    * the store may be rebuilt meanwhile. Any other failure ends it.
    */
   public Task outlastingDamage(Task body) {
-    return new RetriedTask(body, this::isCancelled, true);
-  }
-
-  private boolean isCancelled() {
-    lock.lock();
-    try {
-      return cancelled;
-    } finally {
-      lock.unlock();
-    }
+    return new RetriedTask(body, () -> cancelled, true);
   }
 
   /**
@@ -214,7 +205,7 @@ public final class TaskScope implements AutoCloseable {
   }
 
   private void logFailure(Throwable t) {
-    if (!isCancelled()) {
+    if (!cancelled) {
       LoggerFactory.getLogger(TaskScope.class).error("task failed, the others go on", t);
     }
   }

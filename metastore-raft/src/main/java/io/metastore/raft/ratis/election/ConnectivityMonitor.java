@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * elections for a while. It would otherwise depose a successor that is slow to send its first
  * entry.
  *
- * <p>Thread-safe; one task runs {@link #run}.
+ * <p>Thread-safe; one task calls {@link #check}.
  */
 public final class ConnectivityMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectivityMonitor.class);
@@ -89,18 +89,12 @@ public final class ConnectivityMonitor {
         : reply;
   }
 
-  /** Runs until interrupted. */
-  public void run(RaftServer.Division division) throws InterruptedException {
-    while (true) {
-      TaskScope.pause(division.properties().minRpcTimeout().toLong(TimeUnit.NANOSECONDS));
-      // Until its admission, a member introduces itself in every round.
-      if (!division.getInfo().isLeader() && peers.settings().member().incarnation().isAdmitted()) {
-        check(division);
-      }
+  /** Looks once. */
+  public void check(RaftServer.Division division) throws InterruptedException {
+    // Until its admission, a member introduces itself in every round.
+    if (division.getInfo().isLeader() || !peers.settings().member().incarnation().isAdmitted()) {
+      return;
     }
-  }
-
-  private void check(RaftServer.Division division) throws InterruptedException {
     long term = division.getInfo().getCurrentTerm();
     RaftPeerId leader = callingLeader(division.getInfo());
     if (leader == null && !asksForVotes(division)) {

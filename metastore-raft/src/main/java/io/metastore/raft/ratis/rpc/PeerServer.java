@@ -285,7 +285,8 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
       tasks.forkRetrying("connections", () -> connectLoop(port));
       tasks.forkRetrying("search", () -> locator.run(others::isAnyMissed, lookInterval()));
       tasks.fork("history", admission::checkHistory);
-      tasks.forkRetrying("leader-contact", () -> connectivity.run(division()));
+      Duration electionTimeout = Duration.ofMillis(division().properties().minRpcTimeoutMs());
+      tasks.forkEvery("leader-contact", electionTimeout, () -> connectivity.check(division()));
     }
     // A platform thread, because it waits for the monitor of Ratis' server.
     tasks.forkPlatform("admission", admission::run);

@@ -1,5 +1,7 @@
 package io.metastore.raft.ratis;
 
+import java.lang.ref.WeakReference;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.version.ClusterVersion;
@@ -129,6 +131,9 @@ public final class LoneFollower implements AutoCloseable {
   /** The fetch of a snapshot ends with this future. */
   public final CompletableFuture<TermIndex> fetched = new CompletableFuture<>();
 
+  /** The contexts that Ratis has asked for. Each holds its entry. */
+  public final List<WeakReference<TransactionContext>> contexts = new CopyOnWriteArrayList<>();
+
   public final List<Long> failures = new CopyOnWriteArrayList<>();
   public final Set<Long> removed = ConcurrentHashMap.newKeySet();
 
@@ -146,6 +151,13 @@ public final class LoneFollower implements AutoCloseable {
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
       executing.complete(null);
       return executed.thenApply(done -> Message.EMPTY);
+    }
+
+    @Override
+    public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
+      TransactionContext context = super.startTransaction(entry, role);
+      contexts.add(new WeakReference<>(context));
+      return context;
     }
 
     @Override

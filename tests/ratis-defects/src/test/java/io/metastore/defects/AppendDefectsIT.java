@@ -132,6 +132,6 @@ class AppendDefectsIT {
     System.gc();
 
     long kept = a.store.contexts.stream().filter(context -> !context.refersTo(null)).count();
-    Defect.shown(kept == 3, "TransactionManager");
+    Defect.shown(kept == 3, "FollowerLog.appendByRatis");
   }
 }

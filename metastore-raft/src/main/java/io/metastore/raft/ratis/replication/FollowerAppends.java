@@ -215,7 +215,7 @@ public final class FollowerAppends {
 
   private static CompletableFuture<AppendEntriesReplyProto> toRatis(
       RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
-    return ((RaftServerAsynchronousProtocol) division).appendEntriesAsync(bounded(request));
+    return FollowerLog.appendByRatis(division, bounded(request));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis.replication;
 
+import io.metastore.testkit.Await;
 import static io.metastore.raft.ratis.LoneFollower.entries;
 import static io.metastore.raft.ratis.LoneFollower.header;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -74,6 +75,17 @@ class FollowerPipelineTest {
 
   private AppendResult result(AppendEntriesRequestProto.Builder request) throws Exception {
     return Nodes.get(follower.append(request)).getResult();
+  }
+
+  @Test
+  void anUnappliedEntryIsNotKeptBesideTheLog() {
+    assertEquals(1, follower.contexts.size());
+    Await.until(
+        "the entry's context is collected",
+        () -> {
+          System.gc();
+          return follower.contexts.getFirst().refersTo(null);
+        });
   }
 
   @Test

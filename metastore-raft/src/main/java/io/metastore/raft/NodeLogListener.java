@@ -15,7 +15,6 @@ import io.metastore.raft.ratis.file.LogFiles;
 import io.metastore.raft.snapshot.StoreReplacement;
 import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -198,11 +198,10 @@ final class Replication {
   }
 
   private boolean isOnlyVoter() {
-    return cluster
-        .voters().stream()
-            .map(Member::getID)
-            .toList()
-            .equals(List.of(directory.identity().memberId()));
+    return cluster.voters().stream()
+        .map(Member::getID)
+        .toList()
+        .equals(List.of(directory.identity().memberId()));
   }
 
   /** Forks the tasks that are not on the way of a write. The log must be running. */
@@ -228,8 +227,7 @@ final class Replication {
     scope.forkRetrying("peer-urls", () -> urls.run(ready()));
     String name = options.member().name();
     var known =
-        new OutageLog.Cluster(
-            self, () -> log.status().leaderId(), cluster::voters, this::listed);
+        new OutageLog.Cluster(self, () -> log.status().leaderId(), cluster::voters, this::listed);
     var outages = new OutageLog(name, known, peers, timer);
     LongConsumer lost = member -> options.metrics().peerLost(self, member);
     new PeerHealthLog(
@@ -257,10 +255,9 @@ final class Replication {
 
   /** Returns the members whose clocks count. Many replicas would outvote the voters' clocks. */
   private List<Member> timekeepers() {
-    return cluster
-        .configuration().members().stream()
-            .filter(member -> !ratis.isReplica(member.getID()))
-            .toList();
+    return cluster.configuration().members().stream()
+        .filter(member -> !ratis.isReplica(member.getID()))
+        .toList();
   }
 
   /** Returns the rule for the part of the log that the store no longer needs. */
@@ -330,8 +327,7 @@ final class Replication {
                 && !readiness.state().isStalled()
                 && disks.work()
                 && !views.isDistrusted();
-    return new PilotedMember(
-        options, membership, cluster, log::status, peers, fit, log::lastEntry);
+    return new PilotedMember(options, membership, cluster, log::status, peers, fit, log::lastEntry);
   }
 
   /** Keeps this member from being elected, and transfers its leadership. */

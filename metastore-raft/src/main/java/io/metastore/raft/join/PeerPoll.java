@@ -1,7 +1,7 @@
 package io.metastore.raft.join;
 
-import io.metastore.core.task.Failures;
 import io.metastore.api.host.Backoff;
+import io.metastore.core.task.Failures;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import java.io.IOException;

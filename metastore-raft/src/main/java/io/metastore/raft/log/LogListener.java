@@ -3,8 +3,6 @@ package io.metastore.raft.log;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.mvcc.StoreState;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -1,7 +1,7 @@
 package io.metastore.raft.maintenance;
 
-import io.metastore.core.task.Chore;
 import io.metastore.core.lease.LeaseExpirer;
+import io.metastore.core.task.Chore;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.disk.WatchedDisk;

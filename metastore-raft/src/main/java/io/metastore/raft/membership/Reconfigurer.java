@@ -1,6 +1,5 @@
 package io.metastore.raft.membership;
 
-import java.util.concurrent.Future;
 import static io.metastore.raft.membership.LeaderTransfers.TRANSFER_MAX;
 
 import io.metastore.api.error.MetastoreException;
@@ -19,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

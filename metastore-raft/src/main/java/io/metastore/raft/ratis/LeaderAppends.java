@@ -1,17 +1,14 @@
 package io.metastore.raft.ratis;
 
-import java.util.function.Predicate;
 import io.metastore.raft.log.RaftLog.Appended;
 import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.raft.transport.Frame;
 import java.io.IOException;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.impl.LeaderLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;

@@ -8,10 +8,8 @@ import io.metastore.raft.transport.Lane;
 import io.metastore.raft.transport.PeerAddress;
 import io.metastore.raft.transport.RequestKind;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /** Requests of a member to its leader: entries, and questions for read indexes. Thread-safe. */

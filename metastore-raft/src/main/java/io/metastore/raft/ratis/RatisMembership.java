@@ -1,6 +1,5 @@
 package io.metastore.raft.ratis;
 
-import org.apache.ratis.server.DivisionInfo;
 import io.metastore.core.message.Member;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.protocol.logging.LogLine;
@@ -35,11 +34,11 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.impl.LeaderTransfer;
 import org.apache.ratis.server.impl.PrivateAccess;
 import org.apache.ratis.server.impl.StateMachineUpdater;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -249,7 +248,8 @@ public final class RatisMembership implements ClusterLog {
     try {
       RaftClientReply reply =
           ratis
-              .division().getRaftServer()
+              .division()
+              .getRaftServer()
               .setConfigurationAsync(request)
               .get(CHANGE_MAX.toMillis(), TimeUnit.MILLISECONDS);
       if (!reply.isSuccess()) {

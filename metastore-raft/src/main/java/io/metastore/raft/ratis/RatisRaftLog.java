@@ -1,6 +1,5 @@
 package io.metastore.raft.ratis;
 
-import org.apache.ratis.server.impl.FollowerLog;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.LastEntry;
 import io.metastore.core.task.ScopeTimer;
@@ -20,11 +19,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.impl.FollowerLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -189,8 +188,7 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
       return ratis.division().getRaftLog().getLastCommittedIndex();
     }
     return ratis.division().getCommitInfos().stream()
-        .filter(
-            info -> !ratis.isReplica(RatisIds.member(info.getServer())))
+        .filter(info -> !ratis.isReplica(RatisIds.member(info.getServer())))
         .mapToLong(CommitInfoProto::getCommitIndex)
         .min()
         .orElse(-1);

@@ -1,10 +1,8 @@
 package io.metastore.raft.ratis;
 
-import io.metastore.core.task.TaskScope;
-import org.apache.ratis.server.raftlog.segmented.LogWorkers;
 import io.metastore.core.consensus.Backlog;
-import io.metastore.core.task.Carriers;
 import io.metastore.core.task.ScopeTimer;
+import io.metastore.core.task.TaskScope;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.raft.incarnation.Incarnation;
@@ -33,13 +31,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftGroup;
@@ -51,6 +45,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.ConfigurationChanges;
 import org.apache.ratis.server.impl.PrivateAccess;
+import org.apache.ratis.server.raftlog.segmented.LogWorkers;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.AtomicFileOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -127,7 +122,9 @@ public final class RatisServer implements AutoCloseable {
     RatisMetrics.receive(groupName(), options.metrics(), logDisk);
     AtomicFileOutputStream.watch(
         logDirectory,
-        new AtomicFileOutputStream.Watch(() -> logDisk.write()::close, (file, cause) -> listener.failed(new IOException("cannot write " + file, cause))));
+        new AtomicFileOutputStream.Watch(
+            () -> logDisk.write()::close,
+            (file, cause) -> listener.failed(new IOException("cannot write " + file, cause))));
     List<RaftPeer> founders = new ArrayList<>();
     if (identity.learner()) {
       founders.add(RatisIds.raftPeer(identity.memberId(), address, true));

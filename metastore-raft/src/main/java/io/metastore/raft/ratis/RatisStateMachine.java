@@ -9,7 +9,6 @@ import io.metastore.raft.log.LogListener;
 import io.metastore.raft.log.StageQueue;
 import io.metastore.raft.ratis.peer.RatisIds;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -237,10 +236,7 @@ public final class RatisStateMachine extends BaseStateMachine {
       RoleInfoProto role, TermIndex firstInLog) {
     RaftPeerProto leader = role.getFollowerInfo().getLeaderInfo().getId();
     return listener
-        .fetchSnapshot(
-            RatisIds.member(leader),
-            leader.getAddress(),
-            firstInLog.getIndex())
+        .fetchSnapshot(RatisIds.member(leader), leader.getAddress(), firstInLog.getIndex())
         .thenApply(state -> TermIndex.valueOf(state.appliedTerm(), state.appliedIndex()));
   }
 

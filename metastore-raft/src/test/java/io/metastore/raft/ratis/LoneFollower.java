@@ -1,7 +1,5 @@
 package io.metastore.raft.ratis;
 
-import java.lang.ref.WeakReference;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.version.ClusterVersion;
@@ -24,6 +22,7 @@ import io.metastore.raft.transport.RequestKind;
 import io.metastore.testkit.TestThread;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -47,6 +46,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;

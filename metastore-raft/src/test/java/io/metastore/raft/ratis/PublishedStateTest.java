@@ -1,12 +1,12 @@
 package io.metastore.raft.ratis;
 
-import io.metastore.raft.log.RaftLog.RetryableException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.raft.Nodes;
+import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.raft.ratis.PublishedState.State;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;

@@ -1,6 +1,5 @@
 package io.metastore.raft.ratis.election;
 
-import io.metastore.core.task.TaskScope;
 import io.metastore.raft.ratis.peer.LastEntries;
 import io.metastore.raft.ratis.peer.Peers;
 import io.metastore.raft.transport.Lane;

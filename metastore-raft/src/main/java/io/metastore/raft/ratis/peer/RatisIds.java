@@ -1,8 +1,8 @@
 package io.metastore.raft.ratis.peer;
 
-import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.ratis.file.LogFiles;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;

@@ -18,7 +18,6 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.ConfigurationChanges;
 import org.apache.ratis.server.impl.FollowerLog;
 import org.apache.ratis.server.impl.PrivateAccess;
-import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;

@@ -1,6 +1,5 @@
 package io.metastore.raft.ratis.replication;
 
-import io.metastore.testkit.Await;
 import static io.metastore.raft.ratis.LoneFollower.entries;
 import static io.metastore.raft.ratis.LoneFollower.header;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -12,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.raft.Nodes;
 import io.metastore.raft.ratis.LoneFollower;
 import io.metastore.raft.transport.RequestKind;
+import io.metastore.testkit.Await;
 import io.metastore.testkit.storage.TestThreads;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageEngineProvider;
+import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.keyindex.KeyIndexPass;
 import io.metastore.core.message.DeleteRangeRequest;
@@ -275,6 +276,10 @@ public final class Nodes {
   /** Returns the index of the last entry in a node's store. */
   public static long storedIndex(Node node) {
     return ((RaftNode) node).views.state().appliedIndex();
+  }
+
+  public static PublishedViews views(Node node) {
+    return ((RaftNode) node).views;
   }
 
   static List<String> keys(Node node) throws Exception {

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe; nothing blocks.
  */
+@SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
 final class PublishedState {
   /**
    * State of the member.
@@ -68,7 +69,6 @@ final class PublishedState {
   }
 
   /** Fails a request with a {@link RetryableException} once the state is not valid for it. */
-  @SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
   void failUnless(Predicate<State> valid, CompletableFuture<?> outcome) {
     requests.put(outcome, valid);
     var unused = outcome.whenComplete((done, failure) -> requests.remove(outcome));

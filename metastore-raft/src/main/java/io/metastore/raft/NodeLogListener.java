@@ -15,7 +15,6 @@ import io.metastore.raft.ratis.file.LogFiles;
 import io.metastore.raft.snapshot.StoreReplacement;
 import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -103,8 +102,8 @@ final class NodeLogListener implements LogListener {
   }
 
   @Override
-  public void fileNotWritten(Path file, IOException cause) {
-    failed.accept(new IOException("cannot write " + file, cause));
+  public void failed(Throwable cause) {
+    failed.accept(cause);
   }
 
   @Override
@@ -152,11 +151,6 @@ final class NodeLogListener implements LogListener {
   }
 
   @Override
-  public void outdated(String because) {
-    failed.accept(new IllegalStateException(because));
-  }
-
-  @Override
   public void snapshotDropped() {
     replacement.drop();
   }
@@ -174,11 +168,11 @@ final class NodeLogListener implements LogListener {
   }
 
   @Override
-  public StoreState installSnapshot() throws IOException {
+  public StoreState installSnapshot() {
     try {
       return replacement.install();
     } catch (IOException | RuntimeException e) {
-      throw new IOException(UNUSABLE_SNAPSHOT, e);
+      throw new StorageException(UNUSABLE_SNAPSHOT, e);
     }
   }
 }

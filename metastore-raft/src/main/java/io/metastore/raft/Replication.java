@@ -93,6 +93,7 @@ final class Replication {
   private final Consensus consensus;
   private final Readiness readiness;
   private final Startup startup;
+  private final ClusterLog cluster;
   private final Membership membership;
   private final @Nullable Archiver archiver;
   private final @Nullable StorageException damageAtStart;
@@ -139,7 +140,7 @@ final class Replication {
         replica
             ? new Consensus(guard, guard, log::status, clock)
             : new Consensus(proposer, barrier, log::status, clock);
-    ClusterLog cluster = new RatisMembership(ratis);
+    cluster = new RatisMembership(ratis);
     membership =
         new Membership(options, directory.identity(), cluster, consensus, views, peers, timer);
     log.onChange(membership::changed);
@@ -189,7 +190,6 @@ final class Replication {
         new RatisStateMachine(
             applyLoop, views.state(), flusher::flushed, listener, log, damage != null),
         stage::append,
-        listener::answer,
         timer);
     // The log has the newest configuration, and the store may not.
     if (damage != null && isOnlyVoter()) {
@@ -198,11 +198,10 @@ final class Replication {
   }
 
   private boolean isOnlyVoter() {
-    return new RatisMembership(ratis)
-        .voters().stream()
-            .map(Member::getID)
-            .toList()
-            .equals(List.of(directory.identity().memberId()));
+    return cluster.voters().stream()
+        .map(Member::getID)
+        .toList()
+        .equals(List.of(directory.identity().memberId()));
   }
 
   /** Forks the tasks that are not on the way of a write. The log must be running. */
@@ -228,8 +227,7 @@ final class Replication {
     scope.forkRetrying("peer-urls", () -> urls.run(ready()));
     String name = options.member().name();
     var known =
-        new OutageLog.Cluster(
-            self, () -> log.status().leaderId(), new RatisMembership(ratis)::voters, this::listed);
+        new OutageLog.Cluster(self, () -> log.status().leaderId(), cluster::voters, this::listed);
     var outages = new OutageLog(name, known, peers, timer);
     LongConsumer lost = member -> options.metrics().peerLost(self, member);
     new PeerHealthLog(
@@ -257,10 +255,9 @@ final class Replication {
 
   /** Returns the members whose clocks count. Many replicas would outvote the voters' clocks. */
   private List<Member> timekeepers() {
-    return new RatisMembership(ratis)
-        .configuration().members().stream()
-            .filter(member -> !ratis.isReplica(member.getID()))
-            .toList();
+    return cluster.configuration().members().stream()
+        .filter(member -> !ratis.isReplica(member.getID()))
+        .toList();
   }
 
   /** Returns the rule for the part of the log that the store no longer needs. */
@@ -330,8 +327,7 @@ final class Replication {
                 && !readiness.state().isStalled()
                 && disks.work()
                 && !views.isDistrusted();
-    return new PilotedMember(
-        options, membership, new RatisMembership(ratis), log::status, peers, fit, log::lastEntry);
+    return new PilotedMember(options, membership, cluster, log::status, peers, fit, log::lastEntry);
   }
 
   /** Keeps this member from being elected, and transfers its leadership. */

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -144,7 +145,7 @@ final class Reconfigurer {
       // A removal that has timed out may still be in the log.
       CompletableFuture<Void> applied = log.allApplied();
       deadline.until(() -> applied.isDone() || !log.isLeaderReady());
-      boolean complete = applied.isDone();
+      boolean complete = applied.state() == Future.State.SUCCESS;
       Optional<List<Member>> next =
           NextConfiguration.of(
               now, members.table(), announced, voter -> checks.mayVote(voter, round));

@@ -34,11 +34,11 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.impl.LeaderTransfer;
 import org.apache.ratis.server.impl.PrivateAccess;
 import org.apache.ratis.server.impl.StateMachineUpdater;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,13 +48,9 @@ public final class RatisMembership implements ClusterLog {
 
   private static final Duration CHANGE_MAX = Duration.ofSeconds(60);
 
-  /** Wait for the store to have the log up to a configuration. */
-  private record Applied(long index, CompletableFuture<Void> done) {}
-
   private final RatisServer ratis;
   private final ClientId clientId;
   private final AtomicLong calls = new AtomicLong();
-  private volatile @Nullable Applied applied;
 
   /** Creates the membership of a member. It works when the server runs. */
   public RatisMembership(RatisServer ratis) {
@@ -148,16 +144,9 @@ public final class RatisMembership implements ClusterLog {
 
   @Override
   public boolean isLeaderReady() {
-    if (!ratis.division().getInfo().isLeaderReady()) {
-      return false;
-    }
-    long index = ratis.configuration().getLogEntryIndex();
-    Applied known = applied;
-    if (known == null || known.index() != index) {
-      known = new Applied(index, ratis.applied().await(index));
-      applied = known;
-    }
-    return known.done().isDone();
+    DivisionInfo info = ratis.division().getInfo();
+    return info.isLeaderReady()
+        && ratis.configuration().getLogEntryIndex() <= info.getLastAppliedIndex();
   }
 
   @Override
@@ -219,8 +208,9 @@ public final class RatisMembership implements ClusterLog {
       routes.addUrls(PeerUrls.of(member));
       routes.addMember(member.getID(), PeerUrls.address(member));
       setRole(member);
+      // The configuration has the addresses that the members had when they were added.
+      ratis.peers().setAddress(peer(member));
     }
-    ratis.updateAddresses(members.stream().map(RatisMembership::peer).toList());
   }
 
   private void setRole(Member member) {
@@ -258,7 +248,8 @@ public final class RatisMembership implements ClusterLog {
     try {
       RaftClientReply reply =
           ratis
-              .server()
+              .division()
+              .getRaftServer()
               .setConfigurationAsync(request)
               .get(CHANGE_MAX.toMillis(), TimeUnit.MILLISECONDS);
       if (!reply.isSuccess()) {

@@ -9,7 +9,6 @@ import io.metastore.raft.log.LogListener;
 import io.metastore.raft.log.StageQueue;
 import io.metastore.raft.ratis.peer.RatisIds;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -237,10 +236,7 @@ public final class RatisStateMachine extends BaseStateMachine {
       RoleInfoProto role, TermIndex firstInLog) {
     RaftPeerProto leader = role.getFollowerInfo().getLeaderInfo().getId();
     return listener
-        .fetchSnapshot(
-            RatisIds.member(RaftPeerId.valueOf(leader.getId())),
-            leader.getAddress(),
-            firstInLog.getIndex())
+        .fetchSnapshot(RatisIds.member(leader), leader.getAddress(), firstInLog.getIndex())
         .thenApply(state -> TermIndex.valueOf(state.appliedTerm(), state.appliedIndex()));
   }
 
@@ -268,20 +264,12 @@ public final class RatisStateMachine extends BaseStateMachine {
   public void reinitialize() throws IOException {
     if (updater != null) {
       install(); // ours calls on the commit stage
-    } else if (!awaitStore() || !applyLoop.runBetweenDrains(this::installUnchecked).join()) {
+    } else if (!awaitStore() || !applyLoop.runBetweenDrains(this::install).join()) {
       throw new IOException("the commit stage has ended");
     }
   }
 
-  private void installUnchecked() {
-    try {
-      install();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private void install() throws IOException {
+  private void install() {
     StoreState installed = listener.installSnapshot();
     position(installed).ifPresent(this::setLastAppliedTermIndex);
     applied.advance(installed.appliedIndex());

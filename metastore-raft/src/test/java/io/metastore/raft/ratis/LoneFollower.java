@@ -22,6 +22,7 @@ import io.metastore.raft.transport.RequestKind;
 import io.metastore.testkit.TestThread;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -45,6 +46,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -129,6 +131,9 @@ public final class LoneFollower implements AutoCloseable {
   /** The fetch of a snapshot ends with this future. */
   public final CompletableFuture<TermIndex> fetched = new CompletableFuture<>();
 
+  /** The contexts that Ratis has asked for. Each holds its entry. */
+  public final List<WeakReference<TransactionContext>> contexts = new CopyOnWriteArrayList<>();
+
   public final List<Long> failures = new CopyOnWriteArrayList<>();
   public final Set<Long> removed = ConcurrentHashMap.newKeySet();
 
@@ -146,6 +151,13 @@ public final class LoneFollower implements AutoCloseable {
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
       executing.complete(null);
       return executed.thenApply(done -> Message.EMPTY);
+    }
+
+    @Override
+    public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
+      TransactionContext context = super.startTransaction(entry, role);
+      contexts.add(new WeakReference<>(context));
+      return context;
     }
 
     @Override
@@ -323,7 +335,6 @@ public final class LoneFollower implements AutoCloseable {
         entry -> CompletableFuture.completedFuture(null),
         new UnappliedEntries(0, this::applied),
         CompletableFuture::completedFuture,
-        this::applied,
         () -> election.run());
   }
 

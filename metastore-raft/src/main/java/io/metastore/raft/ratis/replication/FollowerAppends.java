@@ -18,7 +18,6 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.ConfigurationChanges;
 import org.apache.ratis.server.impl.FollowerLog;
 import org.apache.ratis.server.impl.PrivateAccess;
-import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
@@ -215,7 +214,7 @@ public final class FollowerAppends {
 
   private static CompletableFuture<AppendEntriesReplyProto> toRatis(
       RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
-    return ((RaftServerAsynchronousProtocol) division).appendEntriesAsync(bounded(request));
+    return FollowerLog.appendByRatis(division, bounded(request));
   }
 
   /**

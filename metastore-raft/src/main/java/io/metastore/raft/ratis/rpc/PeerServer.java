@@ -41,7 +41,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -73,7 +72,6 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
    * @param proposals appends an entry that another member has sent to this one as the leader
    * @param unapplied entries of other members as the leader that are not applied
    * @param questions answers questions outside the log
-   * @param applied waits until the store has applied the log up to an index
    * @param election called when this member asks for a vote or has answered, and so may have lost
    *     its leader
    */
@@ -81,7 +79,6 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
       Function<byte[], CompletableFuture<Void>> proposals,
       UnappliedEntries unapplied,
       Function<byte[], CompletableFuture<byte[]>> questions,
-      LongFunction<CompletableFuture<Void>> applied,
       Runnable election) {}
 
   private final RpcType type;
@@ -287,7 +284,8 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
       tasks.forkRetrying("connections", () -> connectLoop(port));
       tasks.forkRetrying("search", () -> locator.run(others::isAnyMissed, lookInterval()));
       tasks.fork("history", admission::checkHistory);
-      tasks.forkRetrying("leader-contact", () -> connectivity.run(division()));
+      Duration electionTimeout = Duration.ofMillis(division().properties().minRpcTimeoutMs());
+      tasks.forkEvery("leader-contact", electionTimeout, () -> connectivity.check(division()));
     }
     // A platform thread, because it waits for the monitor of Ratis' server.
     tasks.forkPlatform("admission", admission::run);

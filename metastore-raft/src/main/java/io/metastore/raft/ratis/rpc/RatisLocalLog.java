@@ -24,7 +24,6 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.Future;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -105,8 +104,7 @@ final class RatisLocalLog implements LocalLog {
     RaftConfiguration now = division.getRaftConf();
     return division.getInfo().isLeaderReady()
             && now.getPreviousPeers().isEmpty()
-            && peers.receivers().applied().apply(now.getLogEntryIndex()).state()
-                == Future.State.SUCCESS
+            && now.getLogEntryIndex() <= division.getInfo().getLastAppliedIndex()
         ? OptionalLong.of(now.getLogEntryIndex())
         : OptionalLong.empty();
   }

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.raft.Nodes;
 import io.metastore.raft.ratis.LoneFollower;
 import io.metastore.raft.transport.RequestKind;
+import io.metastore.testkit.Await;
 import io.metastore.testkit.storage.TestThreads;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -74,6 +75,17 @@ class FollowerPipelineTest {
 
   private AppendResult result(AppendEntriesRequestProto.Builder request) throws Exception {
     return Nodes.get(follower.append(request)).getResult();
+  }
+
+  @Test
+  void anUnappliedEntryIsNotKeptBesideTheLog() {
+    assertEquals(1, follower.contexts.size());
+    Await.until(
+        "the entry's context is collected",
+        () -> {
+          System.gc();
+          return follower.contexts.getFirst().refersTo(null);
+        });
   }
 
   @Test

@@ -57,6 +57,10 @@ public final class ScheduledSnapshots {
   private Instant nextRemoval = Instant.MIN;
   // The pause after the last removal if it has failed; otherwise zero.
   private Duration removalPause = Duration.ZERO;
+  // False until the first removal since this member has become responsible.
+  private boolean removalTried;
+  // True if the last attempt to save has failed, which is reported already.
+  private boolean saveFailed;
   // The latest time that the clock has shown since it was last set back.
   private Instant latest = Instant.MIN;
   // Beginning of a wait for a linearizable read that has not been reported; null without one.
@@ -130,9 +134,24 @@ public final class ScheduledSnapshots {
       known = folder.get();
       saveIfDue(now);
     }
+    removalTried &= folder.isPresent();
+    if (folder.isPresent() && !removalTried && !saveFailed && now.isBefore(next)) {
+      resumeRemoval(now);
+    }
+  }
+
+  /** Finds the files that an earlier process or leader could not delete, and has reported. */
+  private void resumeRemoval(Instant now) throws InterruptedException {
+    try {
+      var unused = linearizableRead.apply(retry).get();
+      removeOld(now);
+    } catch (ExecutionException notCurrent) {
+      // A stale store must not decide what is old. The next look tries again.
+    }
   }
 
   private void removeOld(Instant now) {
+    removalTried = true;
     if (layout.removeOld(now)) {
       removalPause = Duration.ZERO;
     } else if (removalPause.isZero() || layout.needsRoom()) {
@@ -150,6 +169,7 @@ public final class ScheduledSnapshots {
 
   private void saveIfDue(Instant now) throws InterruptedException {
     long started = System.nanoTime();
+    saveFailed = false;
     try {
       if (waitingSince == null) {
         // Another member may have saved it.
@@ -179,6 +199,7 @@ public final class ScheduledSnapshots {
           Duration.ofNanos(
               Math.max(retry.toNanos(), retries.pauseNanos(System.nanoTime() - started)));
       next = Collections.min(List.of(now.plus(pause), plan.snapshotAfter(now)));
+      saveFailed = true;
       deadline.failureReported();
       layout.failed(e instanceof IOException io ? io : new IOException(e.getMessage(), e), next);
     }

@@ -195,6 +195,17 @@ final class ScheduledSnapshotsTest {
     }
   }
 
+  @Test
+  void aRestartFindsAFileThatCannotBeDeletedBeforeTheNextSnapshot() throws Exception {
+    earlier("20261224T18", cluster(), 1);
+    Path unfinished = temp.resolve("gone-0123abcd-20261201T170000Z.snapshot.1.part");
+    Files.createDirectories(unfinished.resolve("held"));
+    Files.setLastModifiedTime(unfinished, FileTime.fromMillis(0));
+    try (Running snapshots = start(temp)) {
+      Await.until("the failure", () -> snapshots.failing);
+    }
+  }
+
   record Empty(BackupHeader header) implements BackupSource {
     @Override
     public void copyTo(BackupSink sink) {

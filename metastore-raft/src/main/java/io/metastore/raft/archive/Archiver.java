@@ -114,7 +114,7 @@ public final class Archiver {
   private final ArchiveAlarm alarm;
   private final ArchiveProgress progress;
   private final Location archive;
-  private final Duration silence;
+  private final Duration patience;
   private final Semaphore wake = new Semaphore(0);
   // The task that copies the log has the permit while it runs.
   private final Semaphore running = new Semaphore(1);
@@ -152,11 +152,17 @@ public final class Archiver {
     this.metrics = metrics;
     alarm = new ArchiveAlarm(member.name(), metrics);
     progress = new ArchiveProgress(plan.logInterval(), alarm, metrics);
-    silence = plan.logInterval().multipliedBy(PATIENCE);
-    own = new OwnSeries(archive, member, alarm, silence);
+    patience = plan.logInterval().multipliedBy(PATIENCE);
+    own = new OwnSeries(archive, member, alarm, silence(plan));
     // The first look is due at once.
     partNanos = System.nanoTime() - plan.logInterval().toNanos();
-    standIn = new StandIn(silence, System.nanoTime());
+    standIn = new StandIn(patience, System.nanoTime());
+  }
+
+  /** Returns the time without a manifest after which another cluster may take this one's place. */
+  public static Duration silence(BackupPlan plan) {
+    Duration brief = plan.logInterval().multipliedBy(5).dividedBy(4).plusSeconds(2);
+    return plan.restoresLostCluster() ? brief : plan.logInterval().multipliedBy(PATIENCE);
   }
 
   /** Starts the threads. */
@@ -207,7 +213,7 @@ public final class Archiver {
   /** Raises the alarm if a call of the file system does not return, as with a lost mount. */
   private void alarmIfStuck() {
     Long since = lookSince;
-    if (since != null && System.nanoTime() - since > silence.toNanos()) {
+    if (since != null && System.nanoTime() - since > patience.toNanos()) {
       alarm.failed(ArchiveAlarm.Work.LOG, new IOException(archive + " does not answer"));
     }
     // Without a leader the archive rests on purpose, and the status names the lost quorum.
@@ -335,9 +341,7 @@ public final class Archiver {
   }
 
   private void finishPart(SeriesWriter open) throws IOException {
-    own.requireNoCopyIn(open);
-    open.identify(member.descent().getId());
-    open.finish(copied.revision(), copiedMillis);
+    own.finishPart(open, copied, copiedMillis);
     partBytes = 0;
     archivedIndex = open.complete().getIndex();
     progress.archived(open.complete().getTimeMillis());

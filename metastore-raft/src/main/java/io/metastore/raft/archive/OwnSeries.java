@@ -41,9 +41,8 @@ final class OwnSeries {
   private final Archiver.Source member;
   private final ArchiveAlarm alarm;
   private final Duration silence;
-  // The manifests of the other series, null before a check. Since when, by System.nanoTime().
+  // The manifests of the other series; null before a check.
   private @Nullable List<BackupTarget.Entry> seen;
-  private long seenNanos = System.nanoTime();
   // True if a copy of the cluster has gone on with the series that this member was writing.
   private boolean displaced;
   private boolean isAwaitingEntry;
@@ -74,7 +73,7 @@ final class OwnSeries {
     List<ArchiveSeries> behind = new ArrayList<>();
     for (ArchiveSeries series : known) {
       LogPosition end = series.complete().orElse(LogPosition.getDefaultInstance());
-      boolean forked = hasForked(series, Long.MAX_VALUE);
+      boolean forked = hasForked(series, end, Long.MAX_VALUE, member.leads());
       // Only the entry tells: clusters that were restored from the same backup have the same id.
       if (!forked && end.getHash() != 0 && member.hash(end.getIndex()) == end.getHash()) {
         return new SeriesWriter(series, member.memberId(), end, member.temporary());
@@ -95,7 +94,7 @@ final class OwnSeries {
     long id = member.clusterId();
     // Nothing tells a cluster from a copy that has displaced it, so both claim the main line.
     var claim = LineDecision.getDefaultInstance();
-    var decision = displaced ? claim : choice.decide(id, member.descent(), behind, silence);
+    var decision = displaced ? claim : choice.decide(id, member.descent(), behind);
     var place = LogPosition.newBuilder().setIndex(state.appliedIndex()).setHash(hash);
     LogPosition start = place.setRevision(state.revision()).setTimeMillis(now).build();
     SeriesWriter begun =
@@ -118,13 +117,22 @@ final class OwnSeries {
     return isAwaitingEntry;
   }
 
-  /** Throws if a copy of the cluster has written into the series of a writer. */
-  void requireNoCopyIn(SeriesWriter writer) throws IOException {
+  /** Completes a part, or throws if a copy of the cluster has written into the series. */
+  void finishPart(SeriesWriter writer, StoreState state, long now) throws IOException {
     looks = 0;
-    displaced = hasForked(writer.series(), writer.complete().getIndex());
+    long written = writer.complete().getIndex();
+    LogPosition end = writer.series().partAfter(written).orElse(writer.complete());
+    displaced = hasForked(writer.series(), end, written, member.leads());
     if (displaced) {
+      // Claim now, as this look may be the last. A leader that only lacks entries may be deposed.
+      if (hasForked(writer.series(), end, written, /* leads= */ false)) {
+        looks = 2 * LOOKS_MAX;
+        var unused = open(state, now);
+      }
       throw new IOException("a copy of this cluster writes " + writer.series().folder() + " too");
     }
+    writer.identify(member.descent().getId(), silence);
+    writer.finish(state.revision(), now);
   }
 
   /** Returns what the other members promise. It changes in each interval while one writes. */
@@ -151,15 +159,19 @@ final class OwnSeries {
   /**
    * Returns true if a cluster on copies of the data directories has written into a series.
    *
+   * @param end of the last part, whose writer may have crashed before its manifest
    * @param written index up to which this member may have written it
    */
-  private boolean hasForked(ArchiveSeries series, long written) throws IOException {
-    for (Map.Entry<Long, LogPosition> promise : series.manifests().promises().entrySet()) {
+  private boolean hasForked(ArchiveSeries series, LogPosition end, long written, boolean leads)
+      throws IOException {
+    Map<Long, LogPosition> promises = series.manifests().promises();
+    promises.put(0L, end);
+    for (Map.Entry<Long, LogPosition> promise : promises.entrySet()) {
       LogPosition at = promise.getValue();
       long own = member.hash(at.getIndex());
       // A leader's log has every entry that a member of its cluster has applied.
       boolean applied = at.getIndex() <= member.views().state().appliedIndex();
-      boolean mustHave = applied ? own != 0 : member.leads();
+      boolean mustHave = applied ? own != 0 : leads;
       if ((mustHave && at.getHash() != 0 && own != at.getHash())
           || (promise.getKey() == member.memberId() && at.getIndex() > written)) {
         return true;
@@ -177,9 +189,13 @@ final class OwnSeries {
       }
       boolean due = ++checks % CHECKS_PER_READING == 0;
       if (due || !now.equals(seen) || alarm.isFailing(ArchiveAlarm.Work.HISTORY)) {
-        seenNanos = now.equals(seen) ? seenNanos : System.nanoTime();
         seen = now;
-        ArchiveChoice.in(archive).review(own, System.nanoTime() - seenNanos > silence.toNanos());
+        ArchiveChoice choice = ArchiveChoice.in(archive);
+        boolean silent = true;
+        for (SeriesSummary end : choice.ends()) {
+          silent &= end.series().isSilentBeside(own, silence);
+        }
+        choice.review(own, silent);
       }
       alarm.succeeded(ArchiveAlarm.Work.HISTORY);
     } catch (IOException e) {

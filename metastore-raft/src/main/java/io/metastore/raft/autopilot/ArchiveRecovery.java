@@ -8,6 +8,7 @@ import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.location.Location;
 import io.metastore.protocol.logging.LogLine;
+import io.metastore.raft.archive.Archiver;
 import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.RestoredDirectory;
@@ -58,9 +59,7 @@ final class ArchiveRecovery {
   ArchiveRecovery(NodeOptions options, BackupPlan plan) {
     this.options = options;
     archive = Location.of(plan.target());
-    silence =
-        Collections.min(
-            List.of(plan.logInterval().multipliedBy(5).dividedBy(4).plus(RETRY), SILENCE_MAX));
+    silence = Collections.min(List.of(Archiver.silence(plan), SILENCE_MAX));
   }
 
   /** Removes what a killed restore has left. */

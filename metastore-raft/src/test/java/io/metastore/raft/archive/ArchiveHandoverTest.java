@@ -1,5 +1,6 @@
 package io.metastore.raft.archive;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -24,6 +25,7 @@ import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberCommand;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.PutRequest;
+import io.metastore.core.mvcc.StoredDescent;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.Nodes;
 import io.metastore.raft.log.LogReader;
@@ -33,7 +35,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -149,20 +153,80 @@ final class ArchiveHandoverTest {
 
   @Test
   void aSeriesThatACopyHasContinuedIsLeftToIt() throws Exception {
-    ArchiveSeries series = ArchiveSeries.in(Location.of(archive)).getFirst();
-    try (var copy = new SeriesWriter(series, 1, series.complete().orElseThrow(), temp)) {
-      copy.add(
-          ArchivedEntry.newBuilder()
-              .setIndex(2)
-              .setGroup(ByteString.copyFromUtf8("other"))
-              .build());
-      copy.finish(3, 0);
-    }
+    ArchiveSeries series = continueAs(1, "other");
     apply(2, PUT);
     apply(3, PUT);
     old.finish();
     awaitArchived(start(1, oldLeads), 3);
     assertEquals(2, series.complete().orElseThrow().getIndex());
+  }
+
+  /** Adds entry 2 to the series as another writer. */
+  private ArchiveSeries continueAs(long member, String entry) throws IOException {
+    ArchiveSeries series = ArchiveSeries.in(Location.of(archive)).getFirst();
+    try (var writer = new SeriesWriter(series, member, series.complete().orElseThrow(), temp)) {
+      writer.add(
+          ArchivedEntry.newBuilder().setIndex(2).setGroup(ByteString.copyFromUtf8(entry)).build());
+      writer.finish(3, 0);
+    }
+    return series;
+  }
+
+  @Test
+  void aMemberThatFindsACopyInItsLastLookLeavesADoubt() throws Exception {
+    continueAs(1, "delete");
+    logEnd = 1;
+    old.finish();
+    awaitSecondSeries();
+    assertEquals(2, ArchiveChoice.in(Location.of(archive)).ends().size());
+  }
+
+  @Test
+  void aCopyThatHasCrashedBeforeItsManifestIsNoticed() throws Exception {
+    ArchiveSeries series = continueAs(1, "delete");
+    series.files().manifests().getLast().delete();
+    apply(2, PUT);
+    apply(3, PUT);
+    old.finish();
+    awaitSecondSeries();
+    assertEquals(1, series.files().pieces().size());
+  }
+
+  private void awaitSecondSeries() {
+    Await.until(
+        "a second series",
+        () -> assertDoesNotThrow(() -> ArchiveChoice.in(Location.of(archive))).all().size() == 2);
+  }
+
+  @Test
+  void aLeaderThatHasMissedItsSuccessorClaimsNothing() throws Exception {
+    continueAs(2, "entry 2");
+    logEnd = 1;
+    old.finish();
+    assertEquals(1, ArchiveSeries.in(Location.of(archive)).size());
+  }
+
+  @Test
+  void aRestoredClusterWaitsForThreeIntervalsOfTheOldOne() throws Exception {
+    old.finish();
+    Location at = Location.of(archive);
+    SeriesSummary first = ArchiveChoice.in(at).all().getFirst();
+    Descent descent = StoredDescent.after(1, Descent.getDefaultInstance(), 2).build();
+    LineDecision decision = ArchiveChoice.in(at).decide(2, descent, List.of());
+    var alarm = new ArchiveAlarm("n1", NodeMetrics.NONE);
+    var member = new Archiver.Source("n1", 2, 1, temp, any -> Optional.empty(), store, () -> 1);
+    var own = new OwnSeries(at, member, alarm, Duration.ofSeconds(3));
+    try (var restored = SeriesWriter.begin(at, 2, descent, 1, first.logEnd(), temp, decision)) {
+      for (int days : List.of(2, 4)) {
+        FileTime written = FileTime.from(Instant.now().minus(Duration.ofDays(days)));
+        for (String file : first.series().files().entries().keySet()) {
+          Files.setLastModifiedTime(archive.resolve(first.series().name()).resolve(file), written);
+        }
+        own.check(restored.series());
+        assertEquals(days < 3, restored.series().decision().getSide());
+        assertEquals(days < 3, alarm.isFailing(ArchiveAlarm.Work.HISTORY));
+      }
+    }
   }
 
   @Test

@@ -66,8 +66,7 @@ final class ArchiveSnapshotsTest {
         LogPosition.newBuilder().setIndex(firstIndex).setRevision(1).setTimeMillis(millis[0]);
     Location folder = Location.of(archive);
     Descent descent = Descent.getDefaultInstance();
-    LineDecision decision =
-        ArchiveChoice.in(folder).decide(1, descent, ArchiveSeries.in(folder), Duration.ZERO);
+    LineDecision decision = ArchiveChoice.in(folder).decide(1, descent, ArchiveSeries.in(folder));
     try (var log = SeriesWriter.begin(folder, 1, descent, 1, start.build(), temp, decision)) {
       for (int i = 0; i < millis.length; i++) {
         var header =
@@ -142,6 +141,22 @@ final class ArchiveSnapshotsTest {
     Files.write(base, intact);
     assertTrue(layout(series).removeOld(Instant.ofEpochMilli(40)));
     assertEquals(List.of(true, false), figures.archiveFailures());
+  }
+
+  @Test
+  void aNewLeaderFindsOldFilesThatStayBeforeItsFirstSnapshot() throws IOException {
+    ArchiveSeries series = series(1, 10, 20, 30, 40);
+    Path base = archive.resolve(series.files().snapshots().get(1).path().path());
+    Files.writeString(base, "damage", StandardOpenOption.APPEND);
+    try (TaskScope scope = TaskScope.open("test")) {
+      new ScheduledSnapshots(
+              BackupPlan.archive(archive.toUri()),
+              layout(series),
+              CompletableFuture::completedFuture,
+              () -> Instant.ofEpochMilli(40))
+          .start(scope);
+      Await.until("the alarm", () -> alarm.isFailing(ArchiveAlarm.Work.REMOVAL));
+    }
   }
 
   @Test

@@ -6,7 +6,6 @@ import io.metastore.core.message.Descent;
 import io.metastore.core.message.LineDecision;
 import io.metastore.core.message.SeriesMark;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +26,8 @@ import java.util.function.Predicate;
  */
 public record ArchiveChoice(
     List<SeriesSummary> all, List<SeriesSummary> line, List<SeriesSummary> ends) {
+  private static final Predicate<SeriesSummary> CLAIMS = one -> !one.decision().getSide();
+
   /** Reads an archive, or one series that a person has named. */
   public static ArchiveChoice in(Location archive) throws IOException {
     return of(SeriesSummary.in(archive, /* lenient= */ false));
@@ -37,7 +38,7 @@ public record ArchiveChoice(
     // A cluster that never had a key does not count beside one with data.
     var counted = preferring(all, one -> one.revision() != 1 || one.decision().getByPerson());
     // If a person has named a side branch, or has removed the main line, nothing else is left.
-    var line = preferring(counted, one -> !one.isSideBranchIn(all));
+    var line = preferring(counted, CLAIMS);
     List<SeriesSummary> ends = new ArrayList<>(line);
     for (SeriesSummary old : line) {
       for (SeriesSummary next : line.reversed()) {
@@ -59,43 +60,44 @@ public record ArchiveChoice(
    * Decides about a new series.
    *
    * @param behind series with the cluster's id that have no entry which it is known to lack
-   * @param silence time in which a running cluster would write to the archive
    */
-  public LineDecision decide(
-      long clusterId, Descent descent, List<ArchiveSeries> behind, Duration silence) {
+  public LineDecision decide(long clusterId, Descent descent, List<ArchiveSeries> behind) {
     Predicate<SeriesSummary> isOwn = one -> one.isOf(clusterId, descent.getId());
-    List<SeriesSummary> own = line.stream().filter(isOwn).toList();
-    Predicate<SeriesSummary> claims = one -> !one.decision().getSide();
+    var own = line.stream().filter(isOwn).map(SeriesSummary::series).toList();
     var decision = LineDecision.newBuilder();
-    if (!own.isEmpty() && own.stream().allMatch(one -> behind.contains(one.series()))) {
-      decision.addAllSilent(marks(claims.and(isOwn.or(one -> !ends.contains(one)))));
-    } else if ((descent.getAncestorsCount() > 0 && all.stream().noneMatch(isOwn))
-        || line.stream().allMatch(one -> one.revision() == 1)) {
-      decision.addAllSilent(marks(claims)).setTrialSeconds(silence.toSeconds());
+    if (!own.isEmpty() && behind.containsAll(own)) {
+      decision.addAllSilent(marks(CLAIMS.and(isOwn.or(one -> !ends.contains(one)))));
+    } else if (line.stream().allMatch(one -> one.revision() == 1)) {
+      decision.addAllSilent(marks(CLAIMS));
     } else {
+      boolean restored = descent.getAncestorsCount() > 0;
+      decision.setCandidate(restored && all.stream().filter(isOwn).allMatch(this::isCandidate));
       decision.setSide(true).addAllSilent(marks(ends::contains));
     }
     return decision.build();
   }
 
+  /** Returns true for a restored cluster since whose start nobody has written the main line. */
+  private boolean isCandidate(SeriesSummary one) {
+    return one.decision().getCandidate()
+        && one.decision().getSilentList().containsAll(marks(ends::contains));
+  }
+
   /**
-   * Records what the writer of a series finds later, also for a drill that has ended before that.
+   * Records what the writer of a series finds later.
    *
-   * @param silent true if no other series has been written for the time of silence
+   * @param silent true if the writers of all ends have fallen silent
    * @throws BackupException if a restore would not choose that series, once it has a snapshot
    */
   public void review(ArchiveSeries series, boolean silent) throws IOException {
     SeriesSummary own = named(series.name());
-    for (SeriesSummary one : all) {
-      boolean side = !line.contains(one);
-      var next = LineDecision.newBuilder().setSide(side);
-      if (one.equals(own) && side && silent && !own.decision().getByPerson() && !outlasts(own)) {
-        series.record(own.decision(), next.addAllSilent(marks(ends::contains)));
-      } else if (side != one.decision().getSide() && (side || one.equals(own))) {
-        one.series().record(one.decision(), next);
+    var next = LineDecision.newBuilder();
+    if (line.contains(own) ? own.decision().getSide() : silent && isCandidate(own)) {
+      series.record(own.decision(), next.addAllSilent(marks(CLAIMS)));
+    } else if (!line.contains(own) || !end().equals(own)) {
+      if (!line.contains(own) && silent && !own.decision().getByPerson() && !outlasts(own)) {
+        series.record(own.decision(), next.setSide(true).addAllSilent(marks(ends::contains)));
       }
-    }
-    if (!line.contains(own) || !end().equals(own)) {
       throw refusal(series.name() + " is a side branch; the main line ends with", ends);
     }
   }
@@ -189,7 +191,11 @@ public record ArchiveChoice(
       }
     }
     line.stream().filter(one -> one.hasLost(point.revision(), having)).forEach(different::add);
-    return Optional.of(only(different, "more than one cluster has that point"));
+    SeriesSummary chosen = only(different, "more than one cluster has that point");
+    if (ends.stream().filter(chosen::sharesHistory).count() > 1) {
+      throw refusal("a copy of the cluster may have written that point", ends);
+    }
+    return Optional.of(chosen);
   }
 
   private SeriesSummary only(List<SeriesSummary> found, String otherwise) throws BackupException {

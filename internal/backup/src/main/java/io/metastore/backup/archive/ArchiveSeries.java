@@ -11,6 +11,7 @@ import io.metastore.core.message.LogPieceHeader;
 import io.metastore.core.message.LogPosition;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -152,18 +153,35 @@ public record ArchiveSeries(Location folder, String name, long clusterId) {
    */
   public Optional<LogPosition> complete() throws IOException {
     Optional<LogPosition> promised = manifests().end();
-    long index = promised.map(LogPosition::getIndex).orElse(0L);
-    Optional<SeriesFiles.Piece> later =
-        files().pieces().stream()
-            .filter(piece -> piece.last() > index)
-            .max(Comparator.comparingLong(SeriesFiles.Piece::last));
+    return lastPart("", promised.map(LogPosition::getIndex).orElse(0L)).or(() -> promised);
+  }
+
+  /** Returns the end of the longest part that begins just after an entry, promised or not. */
+  public Optional<LogPosition> partAfter(long index) throws IOException {
+    return lastPart("log-%019d-".formatted(index + 1), index);
+  }
+
+  private Optional<LogPosition> lastPart(String prefix, long beyond) throws IOException {
+    var last = files(prefix).pieces().stream().max(Comparator.comparingLong(part -> part.last()));
     try {
-      return later.isEmpty()
-          ? promised
-          : Optional.of(LogPiece.read(later.get().path(), entry -> {}).end());
+      return last.isEmpty() || last.get().last() <= beyond
+          ? Optional.empty()
+          : Optional.of(LogPiece.read(last.get().path(), entry -> {}).end());
     } catch (BackupException | NoSuchFileException halfWrittenOrRemoved) {
-      return promised;
+      return Optional.empty();
     }
+  }
+
+  /** Returns true if a manifest is overdue. A series that was just written gives the time. */
+  public boolean isSilentBeside(ArchiveSeries running, Duration least) throws IOException {
+    long millis = Math.abs(running.writtenMillis() - writtenMillis());
+    var headers = manifests().intact().values().stream().map(LogPiece::header);
+    return millis > least.toMillis() && headers.allMatch(one -> millis > one.getSilenceMillis());
+  }
+
+  private long writtenMillis() throws IOException {
+    var files = folder.list(Manifests.PREFIX).stream();
+    return files.mapToLong(file -> file.modified().toEpochMilli()).max().orElse(0);
   }
 
   /** Describes a gap in the log after an entry, at which the store has a revision. */

@@ -1,5 +1,8 @@
 package io.metastore.backup.archive;
 
+import static java.util.Comparator.comparingLong;
+import static java.util.function.BinaryOperator.maxBy;
+
 import io.metastore.api.backup.ColdFileException;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.file.LogPiece;
@@ -83,20 +86,12 @@ public record Manifests(List<Location> files, Map<Location, LogPiece> intact, Li
    */
   public Map<Long, LogPosition> promises() {
     Map<Long, LogPosition> promises = new HashMap<>();
-    intact.forEach(
-        (file, manifest) -> {
-          long writer = manifest.header().getWriter();
-          promises.merge(
-              writer != 0
-                  ? writer
-                  : Long.parseUnsignedLong(file.name().substring(PREFIX.length()), 16),
-              manifest.end(),
-              (newer, older) ->
-                  older.getIndex() > newer.getIndex()
-                          || (writer == 0 && ArchiveSeries.LATER.compare(older, newer) > 0)
-                      ? older
-                      : newer);
-        });
+    for (Map.Entry<Location, LogPiece> one : intact.entrySet()) {
+      long writer = one.getValue().header().getWriter();
+      long named = Long.parseUnsignedLong(one.getKey().name().substring(PREFIX.length()), 16);
+      var order = writer == 0 ? ArchiveSeries.LATER : comparingLong(LogPosition::getIndex);
+      promises.merge(writer == 0 ? named : writer, one.getValue().end(), maxBy(order));
+    }
     return promises;
   }
 

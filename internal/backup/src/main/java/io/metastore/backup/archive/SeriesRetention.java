@@ -40,11 +40,8 @@ public final class SeriesRetention {
     long kept =
         Math.min(snapshots.get(snapshots.size() - 2).getTimeMillis(), newest.getTimeMillis())
             - retention.toMillis();
-    int removed =
-        remove(
-            current.folder().abandoned().stream()
-                .map(file -> current.folder().resolve(file.name()))
-                .toList());
+    Location folder = current.folder();
+    int removed = remove(folder.abandoned().stream().map(at -> folder.resolve(at.name())).toList());
     SeriesSummary own = SeriesSummary.of(current);
     List<SeriesSummary> all = SeriesSummary.in(archive, true);
     for (SeriesSummary old : all) {

@@ -63,38 +63,22 @@ public record SeriesSummary(
   static SeriesSummary of(ArchiveSeries series) throws IOException {
     Manifests manifests = series.manifests();
     // A copy of a live archive may have only the first manifest.
-    LogPosition log =
-        (manifests.intact().size() > 1 && manifests.faults().isEmpty()
-                ? manifests.end()
-                : series.complete())
-            .orElse(LogPosition.getDefaultInstance());
-    List<SeriesFiles.Snapshot> snapshots = series.snapshots();
-    Optional<LogPosition> newest = first(snapshots.reversed());
-    LogPosition end = newest.filter(at -> at.getIndex() > log.getIndex()).orElse(log);
-    LogPosition oldest = manifests.origin().isPresent() ? end : first(snapshots).orElse(end);
-    return new SeriesSummary(
-        series,
-        manifests.origin().orElse(SeriesOrigin.newBuilder().setStart(oldest).build()),
-        log,
-        SeriesMark.newBuilder()
-            .setName(series.name())
-            .setSeconds(manifests.seconds())
-            .setEnd(end)
-            .build(),
-        newest.isPresent(),
-        series.decision());
-  }
-
-  /** Returns the place of the first snapshot that can be opened. */
-  private static Optional<LogPosition> first(List<SeriesFiles.Snapshot> snapshots)
-      throws IOException {
-    for (SeriesFiles.Snapshot snapshot : snapshots) {
-      Optional<LogPosition> place = snapshot.open().map(SeriesFiles::place);
-      if (place.isPresent()) {
-        return place;
-      }
+    boolean whole = manifests.intact().size() > 1 && manifests.faults().isEmpty();
+    var log =
+        (whole ? manifests.end() : series.complete()).orElse(LogPosition.getDefaultInstance());
+    Optional<LogPosition> newest = Optional.empty();
+    for (SeriesFiles.Snapshot snapshot : series.snapshots().reversed()) {
+      newest = newest.isPresent() ? newest : snapshot.open().map(SeriesFiles::place);
     }
-    return Optional.empty();
+    LogPosition end = newest.filter(at -> at.getIndex() > log.getIndex()).orElse(log);
+    SeriesOrigin origin = manifests.origin().orElse(null);
+    if (origin == null) {
+      LogPosition oldest = series.files("snapshot-").places().stream().findFirst().orElse(end);
+      origin = SeriesOrigin.newBuilder().setStart(oldest).build();
+    }
+    var name = SeriesMark.newBuilder().setName(series.name());
+    SeriesMark mark = name.setSeconds(manifests.seconds()).setEnd(end).build();
+    return new SeriesSummary(series, origin, log, mark, newest.isPresent(), series.decision());
   }
 
   /** Returns the highest revision, whether or not it can be restored. */
@@ -121,23 +105,12 @@ public record SeriesSummary(
     return marks.stream().filter(one -> one.getName().equals(series.name())).findFirst();
   }
 
-  /** Returns true if that is recorded, or if a series that seemed silent was written too soon. */
-  boolean isSideBranchIn(List<SeriesSummary> all) {
-    List<SeriesMark> silent = decision.getSilentList();
-    return decision.getSide()
-        || (mark.getSeconds() <= decision.getTrialSeconds()
-            && all.stream()
-                .filter(one -> !one.decision.getSide() && one.among(silent).isPresent())
-                .anyMatch(one -> !silent.contains(one.mark)));
-  }
-
   /** Returns true if this history began at a revision, by a restore of another one's revision. */
   boolean inherits(long revision, SeriesSummary other, long itsRevision) {
+    var parent = descent().getAncestorsList().stream().limit(1);
     return revision == descent().getFirstRevision()
-        && descent().getAncestorsList().stream()
-            .limit(1)
-            .anyMatch(
-                at -> other.isOf(at.getClusterId(), at.getId()) && at.getRevision() == itsRevision);
+        && parent.anyMatch(
+            at -> other.isOf(at.getClusterId(), at.getId()) && at.getRevision() == itsRevision);
   }
 
   /** Returns true if this history made a revision after its restore, and no series keeps that. */

@@ -11,13 +11,13 @@ import io.metastore.core.message.Descent;
 import io.metastore.core.message.LineDecision;
 import io.metastore.core.message.LogPieceHeader;
 import io.metastore.core.message.LogPosition;
-import io.metastore.core.message.SeriesOrigin;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,7 @@ public final class SeriesWriter implements Closeable {
   private LogPosition complete;
   private @Nullable OpenPiece piece;
   private @Nullable ArchivedEntry last;
-  private @Nullable SeriesOrigin origin;
+  private final LogPieceHeader.Builder header = LogPieceHeader.newBuilder();
   private long historyId;
   // Running time of the series, and the reading of System.nanoTime() up to which it is counted.
   private long seconds;
@@ -78,12 +78,8 @@ public final class SeriesWriter implements Closeable {
         ArchiveSeries.begin(
             archive, clusterId, member, Instant.ofEpochMilli(start.getTimeMillis()));
     SeriesWriter writer = new SeriesWriter(series, member, start, temporary);
-    writer.origin =
-        SeriesOrigin.newBuilder()
-            .setDescent(descent)
-            .setStart(start)
-            .addAllSeen(SeriesSummary.in(archive, true).stream().map(SeriesSummary::mark).toList())
-            .build();
+    var seen = SeriesSummary.in(archive, true).stream().map(SeriesSummary::mark).toList();
+    writer.header.getOriginBuilder().setDescent(descent).setStart(start).addAllSeen(seen);
     try {
       series.record(LineDecision.getDefaultInstance(), decision.toBuilder());
       writer.writeManifest(start);
@@ -113,9 +109,10 @@ public final class SeriesWriter implements Closeable {
     return last == null ? complete.getIndex() : last.getIndex();
   }
 
-  /** Gives the id of its history to a series that has begun before the history's first entry. */
-  public void identify(long id) {
+  /** Sets the id of the history, which comes with its first entry, and the longest pause. */
+  public void identify(long id, Duration silence) {
     historyId = id;
+    header.setSilenceMillis(silence.toMillis());
   }
 
   /** Adds an entry. */
@@ -192,13 +189,10 @@ public final class SeriesWriter implements Closeable {
     long passed = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - countedNanos);
     countedNanos += TimeUnit.SECONDS.toNanos(passed);
     seconds = Math.max(seconds + passed, earlier.seconds() + 1);
-    var header = LogPieceHeader.newBuilder().setClusterId(series.clusterId()).setWriter(member);
-    origin = earlier.origin().orElse(origin);
-    if (origin != null) {
-      header.setOrigin(origin);
-      if (historyId != 0) {
-        header.getOriginBuilder().getDescentBuilder().setId(historyId);
-      }
+    header.setClusterId(series.clusterId()).setWriter(member);
+    earlier.origin().ifPresent(header::setOrigin);
+    if (header.hasOrigin() && historyId != 0) {
+      header.getOriginBuilder().getDescentBuilder().setId(historyId);
     }
     String name = Manifests.PREFIX + SeriesFiles.stamp(seconds, member);
     Manifests.write(series.folder().resolve(name), header, end);

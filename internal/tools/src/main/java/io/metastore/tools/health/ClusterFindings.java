@@ -345,7 +345,7 @@ public final class ClusterFindings {
           new Finding(
               false,
               "A restore would not bring back this cluster: it writes a side branch of the archive, or the main line is in doubt",
-              "Run `metastore snapshot verify`. If clients use this cluster, stop the other one and run `metastore snapshot promote ARCHIVE %s`. If not, start this one without --archive-dir."
+              "After a restore, this ends when the old cluster has been silent for three archive intervals. Otherwise run `metastore snapshot verify`. If clients use this cluster, stop the other one and run `metastore snapshot promote ARCHIVE %s`. If not, start this one without --archive-dir."
                   .formatted(report.getUnchosenSeries())));
     } else if (report.getArchive().getFailures() > 0) {
       found.add(

@@ -7,6 +7,7 @@ import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.ArchiveSeries.Coverage;
 import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.archive.SeriesFiles;
+import io.metastore.backup.archive.SeriesWriter;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.file.LogPiece;
 import io.metastore.core.apply.AppliedEntries;
@@ -124,7 +125,6 @@ public final class ArchivedStore implements AutoCloseable {
       throws IOException, E {
     Optional<BackupException> damage = Optional.empty();
     for (SeriesFiles.Snapshot snapshot : files.snapshots().reversed()) {
-
       boolean oldest = snapshot.equals(files.snapshots().getFirst());
       try {
         BackupFile base = BackupFile.open(snapshot.path());
@@ -161,6 +161,10 @@ public final class ArchivedStore implements AutoCloseable {
     private long batchBytes;
     // Index of the last entry in the store or in the batch.
     private long last;
+    // End of the last part. At the snapshot, which is within a part, the hash is not known.
+    private LogPosition at;
+    // True if a part has another entry there.
+    private boolean forked;
     private boolean arrived;
     // True if the last entry that was read has a time from its leader.
     private boolean timed;
@@ -176,6 +180,7 @@ public final class ArchivedStore implements AutoCloseable {
       this.point = point;
       this.promises = promises;
       this.last = store.state().appliedIndex();
+      at = place(last, 0);
     }
 
     /** Returns the store at the point, which the caller must close. */
@@ -183,7 +188,7 @@ public final class ArchivedStore implements AutoCloseable {
       try {
         applyLog(files, series);
       } catch (BackupException | IllegalStateException e) {
-        if (candidate == null) {
+        if (candidate == null || forked) {
           throw e;
         }
         LOG.debug("the log after the point cannot be applied", e);
@@ -194,8 +199,6 @@ public final class ArchivedStore implements AutoCloseable {
     }
 
     private void applyLog(SeriesFiles files, ArchiveSeries series) throws IOException {
-      // The snapshot is within a part of the log, so the hash before the next part is not known.
-      LogPosition at = LogPosition.newBuilder().setIndex(last).build();
       var unread = new ArrayList<>(files.pieces());
       String damage = "";
       flush();
@@ -218,7 +221,10 @@ public final class ArchivedStore implements AutoCloseable {
           continue;
         }
         damage = "";
-        requireContinuation(at, piece, file.get());
+        compare(piece.header().getAfter().getIndex(), piece.header().getAfter().getHash());
+        if (forked) {
+          throw new BackupException(file.get().path() + " continues the log of another history");
+        }
         at = piece.end();
         flush();
       }
@@ -234,18 +240,8 @@ public final class ArchivedStore implements AutoCloseable {
       }
     }
 
-    private static void requireContinuation(LogPosition at, LogPiece piece, SeriesFiles.Piece file)
-        throws BackupException {
-      LogPosition after = piece.header().getAfter();
-      if (after.getIndex() == at.getIndex()
-          && after.getHash() != at.getHash()
-          && after.getHash() != 0
-          && at.getHash() != 0) {
-        throw new BackupException(
-            file.path()
-                + " does not continue the log before it: the file belongs to another history of"
-                + " the cluster");
-      }
+    private void compare(long index, long hash) {
+      forked |= index == at.getIndex() && hash != at.getHash() && hash != 0 && at.getHash() != 0;
     }
 
     /**
@@ -280,6 +276,7 @@ public final class ArchivedStore implements AutoCloseable {
       timed = commit.entries().isEmpty() ? timed : commit.timeMicros() != 0;
       // Parts of the log that different members have written may overlap.
       if (arrived || entry.getIndex() <= last) {
+        compare(entry.getIndex(), SeriesWriter.hash(entry.getGroup()));
         return;
       }
       boolean later =

@@ -73,6 +73,31 @@ final class ArchiveHistoriesTest {
   }
 
   @Test
+  void aDrillIsNeverChosenAlsoIfItOutlastsProduction() throws IOException {
+    ArchivingCluster drill = production.restore(3, 0).start();
+    drill.run(1, true);
+    assertTrue(drill.warns(false));
+    assertRefused();
+    production.run(1, false);
+    assertChosen();
+    assertTrue(drill.warns(true));
+    assertRefused();
+    drill.begin(1);
+    assertTrue(drill.warns(true));
+    assertRefused();
+  }
+
+  @Test
+  void aRestoredClusterTakesOverAfterAGapInItsWait() throws IOException {
+    production = production.restore(3, 0).start();
+    production.begin(1);
+    production.snapshot();
+    assertRefused();
+    assertFalse(production.warns(true));
+    assertChosen();
+  }
+
+  @Test
   void aCopyThatIsAheadOfIdleProductionIsASideBranch() throws IOException {
     ArchivingCluster copy = production.copy();
     production.run(1, true);
@@ -112,6 +137,7 @@ final class ArchiveHistoriesTest {
     production.snapshot();
     copy.run(10, true);
     assertRefused();
+    assertThrows(BackupException.class, () -> chosen(RestorePoint.atRevision(copy.revision())));
     promote();
     copy.run(1, true);
     assertTrue(copy.warns(true));
@@ -139,7 +165,7 @@ final class ArchiveHistoriesTest {
   @Test
   void aRevisionOfTwoClustersIsRefusedUnlessOneBeganWithIt() throws IOException {
     ArchivingCluster first = production;
-    production = first.restore(3, 0).start();
+    production = first.restore(3, 0).takeOver();
     production.run(5, true);
     assertTrue(first.owns(chosen(RestorePoint.atRevision(3))));
     assertTrue(production.owns(chosen(RestorePoint.atRevision(7))));
@@ -151,7 +177,7 @@ final class ArchiveHistoriesTest {
 
   @Test
   void aRevisionThatTheRestoredClusterHasDroppedDoesNotComeFromTheOldOne() throws IOException {
-    production = production.restore(3, 0).start();
+    production = production.restore(3, 0).takeOver();
     for (int i = 0; i < 4; i++) {
       production.run(5, true);
       production.snapshot();
@@ -165,7 +191,7 @@ final class ArchiveHistoriesTest {
   void aTimeOfTwoClustersIsRefused() throws IOException {
     ArchivingCluster next = production.restore(3, 1000);
     next.clockMillis = production.clockMillis - 3000;
-    next.start().run(5, true);
+    next.takeOver().run(5, true);
     var time = RestorePoint.atTime(Instant.ofEpochMilli(production.clockMillis - 1000));
     assertThrows(BackupException.class, () -> chosen(time));
   }
@@ -173,7 +199,7 @@ final class ArchiveHistoriesTest {
   @Test
   void aReplacedClusterThatComesBackNeedsAPerson() throws IOException {
     ArchivingCluster paused = production;
-    production = production.restore(3, 0).start();
+    production = production.restore(3, 0).takeOver();
     production.run(ArchivingCluster.SILENCE_SECONDS, true);
     assertChosen();
     paused.run(1, false);
@@ -186,6 +212,7 @@ final class ArchiveHistoriesTest {
     ArchivingCluster second = production.restore(3, 0);
     production = production.restore(3, 0).start();
     second.start();
+    assertFalse(production.warns(true));
     production.run(1, true);
     assertTrue(second.warns(false));
     second.run(10, true);
@@ -206,7 +233,7 @@ final class ArchiveHistoriesTest {
 
   @Test
   void aDamagedDecisionLeavesADoubt() throws IOException {
-    production = production.restore(3, 0).start();
+    production = production.restore(3, 0).takeOver();
     target.files.replaceAll(
         (name, bytes) -> name.contains("decision") ? Arrays.copyOf(bytes, 20) : bytes);
     assertRefused();
@@ -216,7 +243,7 @@ final class ArchiveHistoriesTest {
   @Test
   void aPromotionEndsTheDoubtIfTheOnlyDecisionLeftIsDamaged() throws IOException {
     ArchivingCluster first = production;
-    production = first.restore(3, 0).start();
+    production = first.restore(3, 0).takeOver();
     promote();
     promote();
     production = first;
@@ -267,7 +294,9 @@ final class ArchiveHistoriesTest {
 
   @Test
   void aRestoredClusterThatIsLostBeforeItsFirstSnapshotNeedsNoPerson() throws IOException {
-    production.restore(production.revision(), 1000).begin(0);
+    ArchivingCluster restored = production.restore(production.revision(), 1000);
+    restored.begin(0);
+    assertFalse(restored.warns(true));
     assertChosen();
   }
 
@@ -275,7 +304,7 @@ final class ArchiveHistoriesTest {
   void aForcedClusterTakesOver() throws IOException {
     ArchivingCluster forced = production.force();
     production.run(2, true);
-    production = forced.start();
+    production = forced.takeOver();
     assertChosen();
   }
 
@@ -323,7 +352,7 @@ final class ArchiveHistoriesTest {
   @Test
   void aLongDrillDoesNotDisplaceAnIdleClusterOfAnEarlierRelease() throws IOException {
     foundWithAnEarlierRelease();
-    production.restore(3, 0).start().run(10, true);
+    production.restore(3, 0).takeOver().run(10, true);
     production.run(1, false);
     production.writeOldManifest();
     assertRefused();

@@ -317,6 +317,16 @@ final class ArchiveTest {
   }
 
   @Test
+  void overlappingPartsOfAClusterAndItsCopyAreNotMixed() throws Exception {
+    try (ArchiveRig copy = new ArchiveRig(temp.resolve("copy"), rig.archive, "other")) {
+      copy.writeTo(7);
+      copy.part(series, OTHER, 1, 7);
+    }
+    var refusal = assertThrows(BackupException.class, () -> restored(RestorePoint.NEWEST));
+    assertTrue(String.valueOf(refusal.getMessage()).contains("another"), refusal::toString);
+  }
+
+  @Test
   void anEntryThatIsInTheLogTwiceIsRestoredOnce() throws Exception {
     rig.snapshot(series);
     rig.repeat(9);

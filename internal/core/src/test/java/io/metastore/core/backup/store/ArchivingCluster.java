@@ -1,5 +1,7 @@
 package io.metastore.core.backup.store;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
 import com.google.protobuf.ByteString;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.BackupSink;
@@ -176,7 +178,7 @@ final class ArchivingCluster {
         behind.add(one.series());
       }
     }
-    begin(choice.decide(clusterId, descent, behind, Duration.ofSeconds(SILENCE_SECONDS)));
+    begin(choice.decide(clusterId, descent, behind));
   }
 
   void begin(LineDecision decision) throws IOException {
@@ -209,6 +211,12 @@ final class ArchivingCluster {
   ArchivingCluster start() throws IOException {
     begin(0);
     snapshot();
+    return this;
+  }
+
+  /** Starts when the main line has been silent for long. */
+  ArchivingCluster takeOver() throws IOException {
+    assertFalse(start().warns(true));
     return this;
   }
 

@@ -60,7 +60,7 @@ final class MainLineModelTest {
           case 0 -> runBeside(restored());
           case 1 -> runBeside(ArchivingCluster.found(archive, temp, random));
           case 2 -> runBeside(olderCopy());
-          case 3, 4 -> serve(restored().start());
+          case 3, 4 -> serve(restored().takeOver());
           case 5 -> recoverAfterAnEmptyStart();
           case 6 -> putBackACopy();
           case 7 -> replaceAClusterThatComesBack();
@@ -168,7 +168,9 @@ final class MainLineModelTest {
 
   /** The other cluster may end before it has looked at the archive again. */
   private void runBeside(ArchivingCluster other) throws IOException {
-    other.start();
+    other.start().run(1, true);
+    assertTrue(other.warns(false));
+    assertRefused(production, other);
     work(production, random.nextBoolean());
     for (int i = random.nextInt(2 * SILENCE_SECONDS); i > 0; i--) {
       work(other, random.nextBoolean());
@@ -189,7 +191,7 @@ final class MainLineModelTest {
     work(empty, true);
     assertTrue(empty.warns(random.nextBoolean()));
     assertRefused(production, empty);
-    serve(restored().start());
+    serve(restored().takeOver());
   }
 
   private void putBackACopy() throws IOException {
@@ -202,7 +204,7 @@ final class MainLineModelTest {
 
   private void replaceAClusterThatComesBack() throws IOException {
     ArchivingCluster old = production;
-    serve(restored().start());
+    serve(restored().takeOver());
     production.run(SILENCE_SECONDS, true);
     work(old, random.nextBoolean());
     assertTrue(old.warns(false) && production.warns(false));

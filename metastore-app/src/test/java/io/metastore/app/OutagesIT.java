@@ -12,6 +12,7 @@ import io.metastore.core.tls.CertificateRequest.Usage;
 import io.metastore.core.tls.CertifiedKey;
 import io.metastore.core.tls.KeyFiles;
 import io.metastore.protocol.Diagnosis;
+import io.metastore.testkit.Await;
 import io.metastore.testkit.Etcd;
 import io.metastore.testkit.Installed;
 import io.metastore.testkit.network.FreePorts;
@@ -153,6 +154,15 @@ final class OutagesIT {
       int majority = cluster.clientPort("n1");
       int minority = cluster.clientPort("n3");
       Verdicts verdicts = new Verdicts(majority, authentication);
+      if (authentication) {
+        Await.until(
+            "n3 knows ann",
+            () -> {
+              verdicts.http(
+                  majority, "/v3/auth/user/add", "{\"name\":\"ann\",\"password\":\"old\"}");
+              return asAnn("old", minority, "events").exitCode() == 0;
+            });
+      }
       verdicts.awaitHealthy(3);
 
       network.setFaultAround("n3", new LinkFault.Silence());
@@ -164,10 +174,34 @@ final class OutagesIT {
           cluster, verdicts.awaitConsole(minority, "critical", "1 of 3 voters answer, as n3 sees"));
       // Without a token, the command cannot ask the other side.
       verdicts.awaitStatus(minority, 2, authentication ? "as n3 sees" : "cut off from n3");
+      if (authentication) {
+        assertOldPasswordGetsOnlyReports(verdicts, majority, minority);
+      }
 
       network.heal();
       verdicts.awaitHealthy(3);
+      if (authentication) {
+        Await.until("n3 refuses", () -> asAnn("old", minority, "events").exitCode() == 9);
+      }
     }
+  }
+
+  private static Command asAnn(String password, int port, String command) {
+    return Command.inThisJvm(command, "--user=ann:" + password, "--endpoints=127.0.0.1:" + port);
+  }
+
+  private static void assertOldPasswordGetsOnlyReports(Verdicts root, int majority, int minority) {
+    Await.until(
+        "the password has changed",
+        () -> {
+          root.http(majority, "/v3/auth/user/changepw", "{\"name\":\"ann\",\"password\":\"new\"}");
+          return asAnn("old", majority, "events").exitCode() == 9;
+        });
+    assertEquals(0, asAnn("old", minority, "events").exitCode());
+    assertEquals(7, asAnn("old", minority, "ls").exitCode());
+    Command status = asAnn("new", minority, "status");
+    assertEquals(2, status.exitCode(), status::toString);
+    assertTrue(status.output().matches("(?s).*no quorum.*refuses the password.*"), status::output);
   }
 
   @ParameterizedTest

@@ -46,6 +46,8 @@ public final class OwnReport {
         () ->
             MemberReport.newBuilder()
                 .setStatus(store.status())
+                .setMirror(views.state().isMirror())
+                .setMirrorPartial(views.state().isPartial())
                 .setDiskTrouble(disks.trouble().orElse(""))
                 .setCorrupt(views.isDistrusted())
                 .setDamaged(damage.known().isPresent())

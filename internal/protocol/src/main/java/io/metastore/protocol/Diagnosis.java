@@ -148,6 +148,13 @@ public record Diagnosis(String cause, String remedy) {
         "That is normal during an upgrade. Finish it or roll it back, one member at a time.");
   }
 
+  /** Returns the diagnosis of a migration's target that cannot be read yet. */
+  public static Diagnosis partialMirror() {
+    return new Diagnosis(
+        "A migration has not completed its copy into this cluster, so it refuses reads and writes",
+        "Use the old cluster meanwhile. If metastore migrate has stopped, run it again.");
+  }
+
   /** Returns the diagnosis of a cluster of one whose settings list further members. */
   public static Diagnosis ignoredList(String name) {
     return new Diagnosis(

@@ -26,7 +26,7 @@ final class ClusterResource {
   private static void write(JsonGenerator json, ClusterReport cluster) throws IOException {
     ClusterFindings findings = new ClusterFindings(cluster);
     json.writeStringField("reporter", ResponseJson.id(cluster.getReporter()));
-    json.writeStringField("health", health(cluster, findings));
+    json.writeStringField("health", health(findings));
     ResponseJson.objects(
         json,
         "problems",
@@ -49,8 +49,8 @@ final class ClusterResource {
   }
 
   /** Returns the level that {@code metastore status} shows for the same findings. */
-  private static String health(ClusterReport cluster, ClusterFindings findings) {
-    if (!findings.hasLeader() || cluster.getAlarmsCount() > 0) {
+  private static String health(ClusterFindings findings) {
+    if (findings.isCritical()) {
       return "critical";
     }
     return findings.all().stream().allMatch(ClusterFindings.Finding::precaution)

@@ -57,6 +57,38 @@ record ClientView(
     return entries().stream().anyMatch(entry -> entry.getReport().getStatus().getLeader() != 0);
   }
 
+  /** Returns the newest term in which a member knows a leader; 0 if none does. */
+  long leaderTerm() {
+    return entries().stream()
+        .map(entry -> entry.getReport().getStatus())
+        .filter(status -> status.getLeader() != 0)
+        .mapToLong(StatusResponse::getRaftTerm)
+        .max()
+        .orElse(0);
+  }
+
+  /** Returns true if members answer, but have no leader and are too few to elect one. */
+  boolean lacksQuorum() {
+    List<Entry> voters =
+        entries().stream().filter(each -> !each.getMember().getIsLearner()).toList();
+    return !knowsLeader()
+        && entries().stream().anyMatch(Entry::getAnswers)
+        && voters.stream().filter(Entry::getAnswers).count() <= voters.size() / 2;
+  }
+
+  /**
+   * Returns true if the list lacks the URLs of a running server, as that of a lagging member may.
+   */
+  boolean lacksUrls() {
+    return members.keySet().stream()
+        .anyMatch(each -> each.clientUrls().isEmpty() && isServer(each));
+  }
+
+  /** An embedded member without a client port has no URLs, and reports no version. */
+  private boolean isServer(ClusterMember member) {
+    return !member.clientUrls().isEmpty() || !entry(member).getReport().getVersion().isEmpty();
+  }
+
   /** Returns the report with all that is known of each member. */
   ClusterReport report() {
     List<Entry> entries = entries();
@@ -227,7 +259,7 @@ record ClientView(
         (member, report) -> {
           if (report instanceof StatusReport.Failed(MetastoreException e)
               && isReportedUp(member)
-              && !member.clientUrls().isEmpty()) {
+              && isServer(member)) {
             Obstacle obstacle = Obstacle.of(e);
             boolean named = member.clientUrls().stream().anyMatch(endpoints::contains);
             if (isUnready(member)) {
@@ -237,7 +269,8 @@ record ClientView(
                             .formatted(ClusterHealth.name(member))
                         + " If this lasts, check its log.");
               }
-            } else if (serious == (!member.replica() && (named || obstacle.isOfTls()))) {
+            } else if (!member.clientUrls().isEmpty()
+                && serious == (!member.replica() && (named || obstacle.isOfTls()))) {
               texts.add(
                   "Member %s is up, but does not answer this command at %s (%s). %s"
                       .formatted(

@@ -56,7 +56,7 @@ final class ClusterHealth {
     evidence = view.evidence(failures.isEmpty() && view.knowsLeader());
     findings = new ClusterFindings(cluster, evidence);
     Optional<String> split = view.severalClusters();
-    critical = !evidence.serves() || cluster.getAlarmsCount() > 0 || split.isPresent();
+    critical = !evidence.serves() || findings.isCritical() || split.isPresent();
     split.ifPresent(text -> problems.put(text, TextStyle.RED));
     failures.forEach(text -> problems.put(text, TextStyle.RED));
     for (ClusterFindings.Finding found : findings.all()) {

@@ -5,14 +5,17 @@ import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
 import io.metastore.api.Range;
 import io.metastore.api.StatusReport;
+import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.net.HostPort;
 import io.metastore.client.CommandClient;
+import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.ClusterReport;
 import io.metastore.protocol.Diagnosis;
 import io.metastore.protocol.Obstacle;
 import io.metastore.tools.ExitCodes;
+import io.metastore.tools.health.ClusterFindings;
 import io.metastore.tools.terminal.CommandFailure;
 import java.io.IOException;
 import java.net.URI;
@@ -20,12 +23,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Collects the evidence for a verdict on a cluster (ADR 100). Belongs to one thread. */
 record ClusterSurvey(Metastore store, OverviewClient overview, ConnectOptions options) {
   /** Longest probe of a URL that has been silent already. */
   private static final Duration SECOND_TRY_MAX = Duration.ofSeconds(2);
+
+  /** Source of the present view. */
+  @FunctionalInterface
+  interface Views {
+    ClientView take() throws IOException, InterruptedException;
+  }
 
   /** Asks the cluster. Throws only if the user is refused. */
   ClusterHealth run() throws IOException {
@@ -39,23 +50,36 @@ record ClusterSurvey(Metastore store, OverviewClient overview, ConnectOptions op
 
   private ClusterHealth survey() throws IOException, InterruptedException {
     try {
-      ClientView view = view();
-      try {
-        if (view.knowsLeader()) {
-          read();
-        }
-        return new ClusterHealth(view, List.of());
-      } catch (MetastoreException e) {
-        // The members have answered before the read, and may have lost their leader since.
-        ClientView later = view();
-        return new ClusterHealth(later, later.knowsLeader() ? List.of(failedRead(e)) : List.of());
-      }
+      return judge(this::view, this::read);
     } catch (MetastoreException e) {
       if (ClusterFailures.exitCode(e.code()) == ExitCodes.DENIED) {
         throw e;
       }
       return withoutMemberList(e);
     }
+  }
+
+  /**
+   * Lets a read decide whether the cluster serves. A view may be from the middle of an election,
+   * which a read outlasts, as those of other clients do.
+   *
+   * @param read makes a linearizable read, and returns its failure
+   */
+  static ClusterHealth judge(Views views, Supplier<Optional<MetastoreException>> read)
+      throws IOException, InterruptedException {
+    ClientView first = views.take();
+    if (first.lacksQuorum()) {
+      return new ClusterHealth(first, List.of());
+    }
+    Optional<MetastoreException> failure = read.get();
+    if (failure.isEmpty() && first.knowsLeader() && !first.lacksUrls()) {
+      return new ClusterHealth(first, List.of());
+    }
+    ClientView later = views.take();
+    if (failure.isPresent() && later.leaderTerm() > first.leaderTerm()) {
+      failure = read.get();
+    }
+    return new ClusterHealth(later, failure.map(e -> whyNoRead(e, later)).orElse(List.of()));
   }
 
   private ClientView view() throws IOException, InterruptedException {
@@ -118,20 +142,38 @@ record ClusterSurvey(Metastore store, OverviewClient overview, ConnectOptions op
         : options;
   }
 
-  private void read() {
+  private Optional<MetastoreException> read() {
     try {
       store.range(Range.of("health").countOnly());
-    } catch (RefusedException e) {
+      return Optional.empty();
+    } catch (MetastoreException e) {
       // The permission is checked after a quorum has confirmed the read.
-      if (ClusterFailures.exitCode(e.code()) != ExitCodes.DENIED) {
-        throw e;
-      }
+      return ClusterFailures.exitCode(e.code()) == ExitCodes.DENIED
+          ? Optional.empty()
+          : Optional.of(e);
     }
   }
 
-  private String failedRead(MetastoreException e) {
-    return "Reads through %s fail: %s. The other members may still serve: try their endpoints."
-        .formatted(endpoints(), ClusterFailures.reason(e));
+  /** Returns nothing if the findings have the cause: no leader, or an alarm. */
+  private static List<String> whyNoRead(MetastoreException e, ClientView view) {
+    ClusterReport report = view.report();
+    boolean alarm =
+        report.getAlarmsList().stream().anyMatch(each -> each.getAlarm() == AlarmType.CORRUPT);
+    if (!view.knowsLeader() || (alarm && e.code() == ErrorCode.CORRUPT)) {
+      return List.of();
+    }
+    // Earlier releases have only the code.
+    if (e.code() == ErrorCode.MIRROR_INCOMPLETE || new ClusterFindings(report).isPartialMirror()) {
+      return List.of(Diagnosis.partialMirror().text());
+    }
+    return List.of(
+        "Reads through %s fail: %s. %s"
+            .formatted(
+                joined(view.endpoints()),
+                ClusterFailures.reason(e),
+                report.getMembersCount() > 1
+                    ? "The other members may still serve: try their endpoints."
+                    : "Check the member's log, and the load on its machine."));
   }
 
   /** Judges a cluster that has not listed its members, usually because a login needs a quorum. */
@@ -143,12 +185,21 @@ record ClusterSurvey(Metastore store, OverviewClient overview, ConnectOptions op
     List<EndpointProbe> probes = EndpointProbe.of(options.endpoints(), brief());
     List<URI> answering =
         probes.stream().filter(each -> each.unreachable() == null).map(EndpointProbe::url).toList();
-    ClusterReport report = overview.clusterByPassword(answering).orElse(null);
+    List<String> problems = whyNoMembers(e, probes);
+    ClusterReport report =
+        overview
+            .clusterByPassword(
+                answering,
+                url ->
+                    problems.add(
+                        url
+                            + " refuses the password. It is wrong, or was set after that member lost its leader."))
+            .orElse(null);
     if (report == null) {
-      return new ClusterHealth(ClientView.EMPTY, whyNoMembers(e, probes));
+      return new ClusterHealth(ClientView.EMPTY, problems);
     }
     ClientView view = new ClientView(Map.of(), report, List.of(), options.endpoints());
-    return new ClusterHealth(view, view.knowsLeader() ? List.of(failedRead(e)) : List.of());
+    return new ClusterHealth(view, whyNoRead(e, view));
   }
 
   private List<String> whyNoMembers(MetastoreException e, List<EndpointProbe> probes) {
@@ -162,7 +213,8 @@ record ClusterSurvey(Metastore store, OverviewClient overview, ConnectOptions op
     if (leaderless != null) {
       problems.add(Diagnosis.noQuorumOrElection(leaderless).text());
     } else if (probes.stream().anyMatch(probe -> probe.unreachable() == null)) {
-      problems.add("No answer from " + endpoints() + ": " + ClusterFailures.reason(e));
+      problems.add(
+          "No answer from " + joined(options.endpoints()) + ": " + ClusterFailures.reason(e));
     }
     for (EndpointProbe probe : probes) {
       Diagnosis unreachable = probe.unreachable();
@@ -173,7 +225,7 @@ record ClusterSurvey(Metastore store, OverviewClient overview, ConnectOptions op
     return problems;
   }
 
-  private String endpoints() {
-    return options.endpoints().stream().map(URI::toString).collect(Collectors.joining(","));
+  private static String joined(List<URI> urls) {
+    return urls.stream().map(URI::toString).collect(Collectors.joining(","));
   }
 }

@@ -5,7 +5,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.error.ErrorCode;
-import io.metastore.api.error.MetastoreException;
 import io.metastore.client.RemoteMember;
 import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.OverviewRequest;
@@ -23,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,10 +67,11 @@ final class OverviewClient implements AutoCloseable {
    * Returns the same without a login, which needs a quorum.
    *
    * @param endpoints those that have just answered
-   * @return empty if only etcd and earlier releases answer
-   * @throws MetastoreException if the password is wrong
+   * @param refusing gets each endpoint that refuses the password, which it may not have learnt yet
+   * @return empty if none reports. etcd and earlier releases never do
    */
-  Optional<ClusterReport> clusterByPassword(List<URI> endpoints) throws IOException {
+  Optional<ClusterReport> clusterByPassword(List<URI> endpoints, Consumer<URI> refusing)
+      throws IOException {
     Duration timeout = options.requestTimeout().plus(SILENCE);
     for (URI endpoint : endpoints) {
       try (RemoteMember asked = RemoteMember.open(endpoint, options)) {
@@ -79,7 +80,7 @@ final class OverviewClient implements AutoCloseable {
             asked.call(ToolCalls.CLUSTER, OverviewRequest.getDefaultInstance(), timeout));
       } catch (StatusRuntimeException e) {
         if (code(e.getStatus()) == ErrorCode.AUTH_FAILED) {
-          throw MetastoreException.of(ErrorCode.AUTH_FAILED);
+          refusing.accept(endpoint);
         }
       }
     }

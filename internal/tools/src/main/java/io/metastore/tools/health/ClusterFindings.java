@@ -92,6 +92,16 @@ public final class ClusterFindings {
     return leader != null || serves;
   }
 
+  /** Returns true if the cluster refuses reads or writes that it should serve. */
+  public boolean isCritical() {
+    return !hasLeader() || cluster.getAlarmsCount() > 0 || isPartialMirror();
+  }
+
+  /** Returns true if a migration's copy is incomplete, and no read has shown otherwise. */
+  public boolean isPartialMirror() {
+    return !serves && leader != null && leader.getReport().getMirrorPartial();
+  }
+
   /** Returns a member's release of MetaStore, or its version of etcd; empty if it is unknown. */
   public String version(Entry entry) {
     MemberReport report = entry.getReport();
@@ -142,6 +152,16 @@ public final class ClusterFindings {
       all.add(missing.noLeader());
     }
     cluster.getAlarmsList().forEach(alarm -> all.add(of(alarm)));
+    if (isPartialMirror()) {
+      all.add(new Finding(true, Diagnosis.partialMirror()));
+    } else if (leader != null && leader.getReport().getMirror()) {
+      all.add(
+          new Finding(
+              false,
+              /* precaution= */ true,
+              "This cluster is the target of a migration, so it refuses writes",
+              "They go to the old cluster until you run metastore migrate --cut-over."));
+    }
     all.addAll(ofMembers(false));
     if (leader != null && leader.getReport().getVotersMissing() > 0) {
       all.add(

@@ -342,7 +342,8 @@ final class OutagesIT {
 
   private static void assertFailsAtOnce(
       String words, String url, Authority trusted, KeyFiles own, String more) {
-    for (String command : List.of("status", "get k", "put k v", "watch k")) {
+    for (String command :
+        List.of("status", "get k", "put k v", "watch k", "events", "top --callers")) {
       List<String> all = new ArrayList<>(List.of(command.split(" ", -1)));
       all.addAll(List.of("--endpoints=" + url, "--cacert=" + trusted.certificate(), more));
       all.addAll(List.of("--cert=" + own.certificate(), "--key=" + own.key()));

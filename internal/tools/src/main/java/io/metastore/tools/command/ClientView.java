@@ -77,11 +77,16 @@ record ClientView(
   }
 
   /**
-   * Returns true if the list lacks the URLs of a running server, as that of a lagging member may.
+   * Returns false if a read may make this view obsolete: a voter is without its leader, or the list
+   * is that of a member that has not yet learnt the URLs of another.
    */
-  boolean lacksUrls() {
-    return members.keySet().stream()
-        .anyMatch(each -> each.clientUrls().isEmpty() && isServer(each));
+  boolean isSettled() {
+    return knowsLeader()
+        && entries().stream()
+            .filter(each -> each.hasReport() && !each.getMember().getIsLearner())
+            .noneMatch(ClientView::lacksLeader)
+        && members.keySet().stream()
+            .noneMatch(each -> each.clientUrls().isEmpty() && isServer(each));
   }
 
   /** An embedded member without a client port has no URLs, and reports no version. */

@@ -1,13 +1,16 @@
 package io.metastore.tools.command;
 
+import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.client.CommandClient;
+import io.metastore.protocol.Diagnosis;
 import io.metastore.protocol.Obstacle;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.CommandFailure;
+import java.net.URI;
 
 /** Exit codes and remedies for the failures of requests. Stateless. */
 final class ClusterFailures {
@@ -40,6 +43,14 @@ final class ClusterFailures {
         .findFirst()
         .orElse("")
         .replaceFirst("^(etcdserver: |metastore: )?(mvcc: )?", "");
+  }
+
+  /**
+   * Returns the failure of a call to one endpoint, with the remedy if its connection has failed.
+   */
+  static String at(URI endpoint, Status failure) {
+    Diagnosis diagnosis = CommandClient.diagnose(endpoint, failure);
+    return failure.getCause() == null ? diagnosis.cause() : diagnosis.text();
   }
 
   static int exitCode(ErrorCode code) {

@@ -72,7 +72,7 @@ record ClusterSurvey(Metastore store, OverviewClient overview, ConnectOptions op
       return new ClusterHealth(first, List.of());
     }
     Optional<MetastoreException> failure = read.get();
-    if (failure.isEmpty() && first.knowsLeader() && !first.lacksUrls()) {
+    if (failure.isEmpty() && first.isSettled()) {
       return new ClusterHealth(first, List.of());
     }
     ClientView later = views.take();

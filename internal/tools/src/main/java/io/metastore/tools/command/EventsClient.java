@@ -41,7 +41,7 @@ final class EventsClient {
         }
         reasons.add(endpoint + NO_EVENTS);
       } catch (StatusRuntimeException e) {
-        reasons.add(endpoint + reason(endpoint, e.getStatus()));
+        reasons.add(reason(endpoint, e.getStatus()));
       }
     }
     throw new CommandFailure(ExitCodes.UNAVAILABLE, String.join("; ", reasons));
@@ -52,11 +52,11 @@ final class EventsClient {
     ErrorCode code = ErrorCode.ofText(String.valueOf(status.getDescription()));
     // An earlier release takes the password for a token.
     if (status.getCode() == Status.Code.UNIMPLEMENTED || code == ErrorCode.INVALID_AUTH_TOKEN) {
-      return NO_EVENTS;
+      return endpoint + NO_EVENTS;
     }
     if (ClusterFailures.exitCode(code) == ExitCodes.DENIED) {
       throw ClusterFailures.explain(MetastoreException.of(code), endpoint.toString());
     }
-    return ": " + RemoteMember.reason(status);
+    return ClusterFailures.at(endpoint, status);
   }
 }

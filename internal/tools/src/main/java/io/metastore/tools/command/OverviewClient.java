@@ -139,10 +139,10 @@ final class OverviewClient implements AutoCloseable {
             "--callers needs a user with the role root (--user): " + status.getDescription());
       }
       reasons.add(
-          failure.getKey()
-              + (isUnknownCall(status)
-                  ? " runs etcd or an earlier release, which does not report its callers"
-                  : ": " + RemoteMember.reason(status)));
+          isUnknownCall(status)
+              ? failure.getKey()
+                  + " runs etcd or an earlier release, which does not report its callers"
+              : ClusterFailures.at(failure.getKey(), status));
     }
     return new CommandFailure(ExitCodes.UNAVAILABLE, String.join("; ", reasons));
   }

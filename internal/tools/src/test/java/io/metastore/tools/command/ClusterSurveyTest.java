@@ -89,6 +89,13 @@ final class ClusterSurveyTest {
   }
 
   @Test
+  void aVoterWithoutALeaderIsAskedAgainAfterTheRead() throws Exception {
+    ClientView mixed = view(answer(1, 2), answer(0, 1));
+    assertVerdict(Level.HEALTHY, "leader", List.of(mixed, led(2)));
+    assertVerdict(Level.DEGRADED, "n2 knows no leader", List.of(mixed, mixed));
+  }
+
+  @Test
   void onlyAMemberThatAnswersProvesALostQuorum() throws Exception {
     assertVerdict(Level.HEALTHY, "leader", List.of(view(SILENT, SILENT), led(1)));
     assertVerdict(Level.CRITICAL, "no quorum: 1 of 2", List.of(view(answer(0, 1), SILENT)));

@@ -7,6 +7,7 @@ import io.metastore.core.message.LineDecision;
 import io.metastore.core.message.SeriesMark;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -40,11 +41,10 @@ public record ArchiveChoice(
     // If a person has named a side branch, or has removed the main line, nothing else is left.
     var line = preferring(counted, CLAIMS);
     List<SeriesSummary> ends = new ArrayList<>(line);
-    for (SeriesSummary old : line) {
-      for (SeriesSummary next : line.reversed()) {
+    for (SeriesSummary next : line.reversed()) {
+      for (SeriesSummary old : List.copyOf(ends)) {
         if (!next.equals(old) && next.replaces(old)) {
           ends.remove(old);
-          break;
         }
       }
     }
@@ -108,13 +108,13 @@ public record ArchiveChoice(
     if (chosen.series().folder().path().isEmpty()) {
       throw new BackupException("give the whole archive first, not the directory of one series");
     }
-    List<SeriesSummary> rivals = new ArrayList<>();
+    var rivals = new LinkedHashSet<>(forks(chosen));
     for (SeriesSummary one : all) {
-      if (!one.equals(chosen)
-          && (!line.contains(one) || ends.contains(one) || one.replaces(chosen))) {
+      if (!line.contains(one) || ends.contains(one) || one.replaces(chosen)) {
         rivals.add(one);
       }
     }
+    rivals.remove(chosen);
     // In this order, an interruption leaves a doubt, and never a third choice.
     var earlier = marks(one -> !one.equals(chosen) && !rivals.contains(one));
     var decision = LineDecision.newBuilder().setByPerson(true);
@@ -140,10 +140,19 @@ public record ArchiveChoice(
         && marks(ends::contains).stream().anyMatch(one.decision().getSilentList()::contains);
   }
 
+  /** Returns the last series of a cluster and of its copies, if they claim the same history. */
+  private List<SeriesSummary> forks(SeriesSummary one) throws IOException {
+    var last = of(line.stream().filter(one::sharesHistory).toList()).ends();
+    return last.size() > 1 ? last : List.of();
+  }
+
   private SeriesSummary end() throws BackupException {
-    var found =
-        all.stream().filter(one -> ends.contains(one) || (outlasts(one) && one.revision() != 1));
+    var found = all.stream().filter(one -> ends.contains(one) || (outlasts(one) && differs(one)));
     return only(found.toList(), "the main line of the archive is in doubt");
+  }
+
+  private boolean differs(SeriesSummary side) {
+    return side.revision() != 1 && ends.stream().noneMatch(side::isUnchangedRestoreOf);
   }
 
   /**
@@ -162,7 +171,7 @@ public record ArchiveChoice(
     for (SeriesSummary one : end.hasSnapshot() ? List.of(end) : line.reversed()) {
       // A cluster may be lost before its first snapshot, and before its first write.
       boolean equal = end.sharesHistory(one) && end.revision() == one.revision();
-      if (one.hasSnapshot() && (equal || end.inherits(end.revision(), one, one.revision()))) {
+      if (one.hasSnapshot() && (equal || end.isUnchangedRestoreOf(one))) {
         return Optional.of(one);
       }
     }
@@ -192,8 +201,8 @@ public record ArchiveChoice(
     }
     line.stream().filter(one -> one.hasLost(point.revision(), having)).forEach(different::add);
     SeriesSummary chosen = only(different, "more than one cluster has that point");
-    if (ends.stream().filter(chosen::sharesHistory).count() > 1) {
-      throw refusal("a copy of the cluster may have written that point", ends);
+    if (!forks(chosen).isEmpty()) {
+      throw refusal("a copy of the cluster may have written that point", forks(chosen));
     }
     return Optional.of(chosen);
   }

@@ -113,6 +113,10 @@ public record SeriesSummary(
             at -> other.isOf(at.getClusterId(), at.getId()) && at.getRevision() == itsRevision);
   }
 
+  boolean isUnchangedRestoreOf(SeriesSummary other) {
+    return inherits(revision(), other, other.revision());
+  }
+
   /** Returns true if this history made a revision after its restore, and no series keeps that. */
   boolean hasLost(long revision, List<SeriesSummary> having) {
     return descent().getAncestorsCount() > 0
@@ -169,10 +173,12 @@ public record SeriesSummary(
     boolean follows = startsAfter(other) && (seen == null || silent);
     return (follows && !other.startsAfter(this))
         || (ArchiveSeries.LATER.compare(logEnd, other.logEnd) > 0
-            && (follows || (revision() >= other.revision() && hasEntry(other.logEnd))));
+            && (follows || (revision() >= other.revision() && hasLastEntryOf(other))));
   }
 
-  private boolean hasEntry(LogPosition place) throws IOException {
+  private boolean hasLastEntryOf(SeriesSummary other) throws IOException {
+    // Its last writer may have crashed between a part and the manifest.
+    LogPosition place = other.series.partAfter(other.logEnd.getIndex()).orElse(other.logEnd);
     List<Long> hashes = new ArrayList<>(List.of(origin.getStart().getHash(), logEnd.getHash()));
     var piece = SeriesFiles.after(series.files().pieces(), place.getIndex() - 1);
     try {

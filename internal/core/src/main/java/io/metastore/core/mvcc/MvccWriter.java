@@ -179,7 +179,7 @@ public final class MvccWriter implements ReadState {
       view.spill(engine);
     }
     StoreState state = new StoreState(0, 0, revisionToRead(), compactedRevision, keys, alarms);
-    return new PublishedView(state, view.copyOver(engine));
+    return base.unpublished(state, view.copyOver(engine));
   }
 
   /** Moves the compaction mark. From now on no older revision can be read. */

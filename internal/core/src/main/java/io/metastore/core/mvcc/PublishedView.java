@@ -41,6 +41,11 @@ public final class PublishedView implements AutoCloseable, ReadState {
     return new PublishedView(later, laterStorage, knownCounts, keyIndexWanted);
   }
 
+  /** Returns a view that is not published, and so must not share its counts. */
+  PublishedView unpublished(StoreState own, StorageView ownStorage) {
+    return new PublishedView(own, ownStorage, new KnownCounts(), keyIndexWanted);
+  }
+
   /** Returns the revision, the compaction mark and the applied position of this view. */
   public StoreState state() {
     return state;

@@ -5,10 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.storage.KeyRange;
+import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.StoreUnderTest;
 import io.metastore.core.Texts;
+import io.metastore.core.mvcc.MvccWriter;
 import io.metastore.core.mvcc.OperationCounts;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.RecordCache;
+import io.metastore.core.mvcc.ReplyRoom;
+import io.metastore.core.mvcc.SpillLimit;
+import io.metastore.core.mvcc.range.RangeReader;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -70,6 +76,25 @@ final class IndexOnDemandTest {
     listKeys();
     assertTrue(works());
     assertTrue(hasBlocks());
+  }
+
+  @Test
+  void aListInTheReplyToAWriteBuildsTheIndexToo() throws Exception {
+    try (PublishedView base = store.view();
+        PublishedView held =
+            MvccWriter.begin(
+                    base,
+                    new WriteBatch(),
+                    RecordCache.ofSize(1 << 20),
+                    store.engine(),
+                    SpillLimit.DEFAULT,
+                    new ReplyRoom(Long.MAX_VALUE),
+                    new OperationCounts())
+                .hold()) {
+      var keys = Texts.everything().setKeysOnly(true).build();
+      assertEquals(KEYS, RangeReader.range(held, keys, new ReplyRoom(Long.MAX_VALUE)).getCount());
+    }
+    assertTrue(works());
   }
 
   @Test

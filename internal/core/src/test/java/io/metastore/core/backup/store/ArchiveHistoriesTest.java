@@ -128,13 +128,44 @@ final class ArchiveHistoriesTest {
     assertRefused();
   }
 
-  @Test
-  void aClusterThatACopyHasDisplacedFromItsSeriesNeedsAPerson() throws IOException {
+  /** Lets a copy write one entry into the series, and production begin another series. */
+  private ArchivingCluster displace() throws IOException {
     ArchivingCluster copy = production.copy();
     copy.series = production.series;
+    copy.clockMillis = production.clockMillis;
     copy.run(1, true);
+    production.clockMillis += 5000;
     production.begin(LineDecision.getDefaultInstance());
     production.snapshot();
+    return copy;
+  }
+
+  private void assertLastTimeRefused(ArchivingCluster copy) {
+    var time = RestorePoint.atTime(Instant.ofEpochMilli(copy.clockMillis));
+    assertThrows(BackupException.class, () -> chosen(time));
+  }
+
+  @Test
+  void theTimeOfACopyStaysRefusedAfterARestoreAndAPromotion() throws IOException {
+    ArchivingCluster copy = displace();
+    production.restore(production.revision(), 0).takeOver().run(1, true);
+    assertLastTimeRefused(copy);
+    promote();
+    assertLastTimeRefused(copy);
+  }
+
+  @Test
+  void theTimeOfACopyThatHasCrashedBeforeItsManifestIsRefused() throws IOException {
+    ArchivingCluster copy = displace();
+    copy.series.files().manifests().getLast().delete();
+    production.run(1, true);
+    assertLastTimeRefused(copy);
+    assertRefused();
+  }
+
+  @Test
+  void aClusterThatACopyHasDisplacedFromItsSeriesNeedsAPerson() throws IOException {
+    ArchivingCluster copy = displace();
     copy.run(10, true);
     assertRefused();
     assertThrows(BackupException.class, () -> chosen(RestorePoint.atRevision(copy.revision())));
@@ -298,6 +329,15 @@ final class ArchiveHistoriesTest {
     restored.begin(0);
     assertFalse(restored.warns(true));
     assertChosen();
+  }
+
+  @Test
+  void aRestoredClusterThatIsLostDuringItsWaitNeedsAPersonOnlyIfItHasWritten() throws IOException {
+    ArchivingCluster restored = production.restore(production.revision(), 1000).start();
+    restored.run(1, false);
+    assertChosen();
+    restored.run(1, true);
+    assertRefused();
   }
 
   @Test

@@ -7,7 +7,6 @@ import io.metastore.core.message.LineDecision;
 import io.metastore.core.message.SeriesMark;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -108,9 +107,13 @@ public record ArchiveChoice(
     if (chosen.series().folder().path().isEmpty()) {
       throw new BackupException("give the whole archive first, not the directory of one series");
     }
-    var rivals = new LinkedHashSet<>(forks(chosen));
+    List<SeriesSummary> forks = forks(chosen);
+    List<SeriesSummary> rivals = new ArrayList<>();
     for (SeriesSummary one : all) {
-      if (!line.contains(one) || ends.contains(one) || one.replaces(chosen)) {
+      if (!line.contains(one)
+          || ends.contains(one)
+          || forks.contains(one)
+          || one.replaces(chosen)) {
         rivals.add(one);
       }
     }

@@ -1,5 +1,6 @@
 package io.metastore.backup.archive;
 
+import io.metastore.api.backup.ColdFileException;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.file.LogPiece;
 import io.metastore.backup.location.Location;
@@ -177,8 +178,13 @@ public record SeriesSummary(
   }
 
   private boolean hasLastEntryOf(SeriesSummary other) throws IOException {
-    // Its last writer may have crashed between a part and the manifest.
-    LogPosition place = other.series.partAfter(other.logEnd.getIndex()).orElse(other.logEnd);
+    LogPosition place;
+    try {
+      // Its last writer may have crashed between a part and the manifest.
+      place = other.series.complete().orElse(other.logEnd);
+    } catch (ColdFileException unreadable) {
+      place = other.logEnd;
+    }
     List<Long> hashes = new ArrayList<>(List.of(origin.getStart().getHash(), logEnd.getHash()));
     var piece = SeriesFiles.after(series.files().pieces(), place.getIndex() - 1);
     try {

@@ -164,6 +164,50 @@ final class ArchiveHistoriesTest {
   }
 
   @Test
+  void aPartOfACopyCountsWhereverItBegins() throws IOException {
+    ArchivingCluster copy = displace();
+    copy.series.files().manifests().getLast().delete();
+    Location part = copy.series.files().pieces().getLast().path();
+    String earlier = part.path().replaceFirst("/log-\\d+-", "/log-%019d-".formatted(5));
+    target.files.put(earlier, target.files.remove(part.path()));
+    production.run(1, true);
+    assertRefused();
+  }
+
+  @Test
+  void aColdPartWithoutAManifestStopsNoRestoreOfALaterSeries() throws IOException {
+    ArchivingCluster copy = displace();
+    copy.series.files().manifests().getLast().delete();
+    String part = copy.series.files().pieces().getLast().path().path();
+    production.run(1, true);
+    target.hook =
+        (verb, name) -> {
+          if (verb.equals("read") && name.equals(part)) {
+            throw new ColdFileException(name);
+          }
+        };
+    assertChosen();
+  }
+
+  @Test
+  void anInterruptedPromotionBesideACopyLeavesNoThirdChoice() throws IOException {
+    String first = production.series.name();
+    production.begin(1);
+    production.snapshot();
+    String middle = production.series.name();
+    production.begin(1);
+    production.snapshot();
+    var unused = displace();
+    ArchiveChoice choice = ArchiveChoice.in(archive);
+    // The target refuses a name that exists, which interrupts the promotion.
+    String obstacle = middle + "/manifest-decision-0000000002-person";
+    target.files.put(obstacle, new byte[0]);
+    assertThrows(AssertionError.class, () -> choice.promote(first));
+    target.files.remove(obstacle);
+    assertRefused();
+  }
+
+  @Test
   void aClusterThatACopyHasDisplacedFromItsSeriesNeedsAPerson() throws IOException {
     ArchivingCluster copy = displace();
     copy.run(10, true);

@@ -207,8 +207,10 @@ class ArchiveDescentIT {
     try (TestCluster cluster = cluster("cluster", "memory")) {
       SeriesSummary before = awaitChosen(startAndPut(cluster));
       Files.move(archive.resolve(before.series().name()), temp.resolve("lost"));
-      SeriesSummary after = awaitChosen(put(cluster.node("n1"), "key", "later"));
-      assertEquals(before.origin().getDescent(), after.origin().getDescent());
+      long later = put(cluster.node("n1"), "key", "later");
+      // A part can be restored before the manifest is written, which has the descent.
+      Await.until("a new manifest", () -> awaitChosen(later).origin().hasDescent());
+      assertEquals(before.origin().getDescent(), awaitChosen(later).origin().getDescent());
       awaitAlarm(cluster, false);
     }
   }

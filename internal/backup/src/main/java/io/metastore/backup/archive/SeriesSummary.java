@@ -178,25 +178,20 @@ public record SeriesSummary(
   }
 
   private boolean hasLastEntryOf(SeriesSummary other) throws IOException {
-    LogPosition place;
+    List<Long> hashes = new ArrayList<>(List.of(origin.getStart().getHash(), logEnd.getHash()));
     try {
       // Its last writer may have crashed between a part and the manifest.
-      place = other.series.complete().orElse(other.logEnd);
-    } catch (ColdFileException unreadable) {
-      place = other.logEnd;
-    }
-    List<Long> hashes = new ArrayList<>(List.of(origin.getStart().getHash(), logEnd.getHash()));
-    var piece = SeriesFiles.after(series.files().pieces(), place.getIndex() - 1);
-    try {
+      LogPosition place = other.series.complete().orElse(other.logEnd);
+      var piece = SeriesFiles.after(series.files().pieces(), place.getIndex() - 1);
       if (piece.isPresent()) {
         var unused =
             LogPiece.read(
                 piece.get().path(), entry -> hashes.add(SeriesWriter.hash(entry.getGroup())));
       }
-    } catch (BackupException | NoSuchFileException noEvidence) {
+      return place.getHash() != 0 && hashes.contains(place.getHash());
+    } catch (BackupException | NoSuchFileException | ColdFileException noEvidence) {
       return false;
     }
-    return place.getHash() != 0 && hashes.contains(place.getHash());
   }
 
   /** Describes the series for a person who must choose, or check a choice. */

@@ -175,7 +175,7 @@ final class ArchiveHistoriesTest {
   }
 
   @Test
-  void aColdPartWithoutAManifestStopsNoRestoreOfALaterSeries() throws IOException {
+  void aColdPartWithoutAManifestNeedsAPerson() throws IOException {
     ArchivingCluster copy = displace();
     copy.series.files().manifests().getLast().delete();
     String part = copy.series.files().pieces().getLast().path().path();
@@ -186,7 +186,26 @@ final class ArchiveHistoriesTest {
             throw new ColdFileException(name);
           }
         };
-    assertChosen();
+    assertRefused();
+    promote();
+  }
+
+  @Test
+  void anInterruptedPromotionBesideTwoRestoredClustersLeavesNoThirdChoice() throws IOException {
+    ArchivingCluster second = production.restore(3, 0);
+    second.clockMillis = production.clockMillis;
+    second.takeOver().run(2, true);
+    ArchivingCluster third = second.restore(second.revision(), 0);
+    third.clockMillis = second.clockMillis;
+    third.takeOver().run(1, true);
+    second.run(1, true);
+    ArchiveChoice choice = ArchiveChoice.in(archive);
+    String obstacle = third.series.name() + "/manifest-decision-0000000003-person";
+    target.files.put(obstacle, new byte[0]);
+    assertThrows(AssertionError.class, () -> choice.promote(production.series.name()));
+    target.files.remove(obstacle);
+    assertThrows(BackupException.class, () -> chosen(RestorePoint.NEWEST));
+    promote();
   }
 
   @Test

@@ -3,11 +3,15 @@ package io.metastore.app.metrics;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.message.MemberCommand;
+import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /** Metrics that the node records while it runs. Thread-safe. */
@@ -60,8 +64,8 @@ public final class ServerMetrics implements NodeMetrics {
   /** Metrics of the exchange with other members. */
   private record PeerMetrics(
       Histogram roundTrip,
-      Counter sentBytes,
-      Counter receivedBytes,
+      LongFunction<CounterDataPoint> sentBytes,
+      LongFunction<CounterDataPoint> receivedBytes,
       Counter sendsFailed,
       Counter receivesFailed,
       Counter lost,
@@ -163,12 +167,16 @@ public final class ServerMetrics implements NodeMetrics {
             "Round-Trip-Time histogram between peers.",
             PEER_SECONDS,
             "To"),
-        metrics.counter(
-            "etcd_network_peer_sent_bytes_total", "The total number of bytes sent to peers.", "To"),
-        metrics.counter(
-            "etcd_network_peer_received_bytes_total",
-            "The total number of bytes received from peers.",
-            "From"),
+        byMember(
+            metrics.counter(
+                "etcd_network_peer_sent_bytes_total",
+                "The total number of bytes sent to peers.",
+                "To")),
+        byMember(
+            metrics.counter(
+                "etcd_network_peer_received_bytes_total",
+                "The total number of bytes received from peers.",
+                "From")),
         metrics.counter(
             "etcd_network_peer_sent_failures_total",
             "The total number of send failures from peers.",
@@ -185,6 +193,12 @@ public final class ServerMetrics implements NodeMetrics {
         metrics.counter(
             "etcd_server_heartbeat_send_failures_total",
             "The total number of leader heartbeat send failures."));
+  }
+
+  /** Finds a member's counter without making its label for each message. */
+  private static LongFunction<CounterDataPoint> byMember(Counter counter) {
+    Map<Long, CounterDataPoint> known = new ConcurrentHashMap<>();
+    return member -> known.computeIfAbsent(member, id -> counter.labelValues(Long.toHexString(id)));
   }
 
   private static double[] doubling(double first, int count) {
@@ -305,12 +319,12 @@ public final class ServerMetrics implements NodeMetrics {
 
   @Override
   public void peerSent(long member, int bytes) {
-    peers.sentBytes().labelValues(Long.toHexString(member)).inc(bytes);
+    peers.sentBytes().apply(member).inc(bytes);
   }
 
   @Override
   public void peerReceived(long member, int bytes) {
-    peers.receivedBytes().labelValues(Long.toHexString(member)).inc(bytes);
+    peers.receivedBytes().apply(member).inc(bytes);
   }
 
   @Override

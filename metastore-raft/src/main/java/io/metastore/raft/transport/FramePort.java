@@ -4,9 +4,12 @@ import io.metastore.core.task.TaskScope;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,8 +89,13 @@ final class FramePort implements PeerPort {
 
   private void serve(Socket accepted, IncomingConnection caller) {
     FrameWriter answers = new FrameWriter();
+    CountDownLatch greeted = new CountDownLatch(1);
     try (caller) {
+      // No timeout of the socket: after one, as after a write of a virtual thread, the JDK takes
+      // three system calls for each read.
+      scope.fork("greeting", () -> closeUnless(greeted, caller));
       FrameSocket socket = greet(accepted, own, caller);
+      greeted.countDown();
       // A platform thread: leases are renewed here, also while a program uses all carrier threads.
       scope.forkPlatform("answers", () -> write(answers, socket));
       while (true) {
@@ -102,15 +110,23 @@ final class FramePort implements PeerPort {
     } catch (IOException | RuntimeException | OutOfMemoryError e) {
       LOG.debug("connection of a peer ended", e);
     } finally {
+      greeted.countDown();
       answers.close();
     }
   }
 
-  /** Greets on a connection that was accepted. */
+  private static void closeUnless(CountDownLatch greeted, IncomingConnection caller)
+      throws InterruptedException {
+    if (!greeted.await(IncomingConnection.GREETING_MAX.toNanos(), TimeUnit.NANOSECONDS)) {
+      caller.close();
+    }
+  }
+
+  /** Greets on a connection that was accepted. Waits until the connection is closed, at most. */
   static FrameSocket greet(Socket accepted, LocalPeer own, IncomingConnection caller)
       throws IOException {
     try {
-      FrameSocket socket = FrameSocket.open(accepted, null, own, IncomingConnection.GREETING_MAX);
+      FrameSocket socket = FrameSocket.open(accepted, null, own, Duration.ZERO);
       caller.greeted(socket.peer());
       return socket;
     } catch (IOException e) {

@@ -11,6 +11,7 @@ import java.net.SocketImpl;
 import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
@@ -114,9 +115,14 @@ final class UnixSocket extends Socket {
     int timeout = timeoutMillis;
     long begun = System.nanoTime();
     while (true) {
-      int count = from.channel().read(buffer);
-      if (count != 0) {
-        return count;
+      try {
+        int count = from.channel().read(buffer);
+        if (count != 0) {
+          return count;
+        }
+      } catch (ClosedChannelException e) {
+        // TLS would report any other kind as a fault of the other side.
+        throw new SocketException("Socket closed");
       }
       long left = timeout - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
       if (timeout > 0 && left <= 0) {

@@ -1,6 +1,7 @@
 package io.metastore.raft.transport;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -275,6 +276,17 @@ class PeerLinkTest {
         socket.close();
       }
     }
+  }
+
+  @Test
+  void onlyAConnectionWithoutAGreetingIsClosedAfterSomeTime() throws Exception {
+    assertArrayEquals(new byte[] {1}, ask(1).get());
+    var members = listener.callers().connectedSince();
+    try (var silent = new Socket(InetAddress.getLoopbackAddress(), listener.address().getPort())) {
+      silent.setSoTimeout(Math.toIntExact(LONG.toMillis()));
+      assertDoesNotThrow(() -> silent.getInputStream().readAllBytes());
+    }
+    assertEquals(members, listener.callers().connectedSince());
   }
 
   @Test

@@ -9,6 +9,8 @@ import io.metastore.api.net.Resolver;
 import io.metastore.core.tls.TrialCertificates;
 import io.metastore.raft.TestTimer;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
@@ -92,6 +94,15 @@ final class UnixSocketTest {
       assertThrows(
           SocketTimeoutException.class, () -> connection.ask(RequestKind.QUESTION, new byte[0]));
     }
+  }
+
+  @Test
+  void readOfAClosedSocketFailsAsWithTcp() throws Exception {
+    var socket = new UnixSocket();
+    socket.connect(UnixDomainSocketAddress.of(folder.resolve("s")), 1000);
+    InputStream in = socket.getInputStream();
+    socket.close();
+    assertThrows(SocketException.class, in::read);
   }
 
   @Test

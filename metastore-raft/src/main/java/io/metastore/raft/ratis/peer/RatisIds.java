@@ -7,6 +7,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
  * Conversion between our ids and Ratis' ids. A member's peer id is its id as etcdctl writes it, and
@@ -25,7 +26,12 @@ public final class RatisIds {
   }
 
   public static long member(RaftPeerProto peer) {
-    return member(RaftPeerId.valueOf(peer.getId()));
+    return member(peer.getId());
+  }
+
+  /** Returns the member with a peer id as it stands in a message. */
+  public static long member(ByteString peer) {
+    return Long.parseUnsignedLong(peer.toStringUtf8(), 16);
   }
 
   public static RaftGroupId group(long clusterId) {

@@ -46,8 +46,8 @@ public final class Heartbeats {
   private static final int CONFIRMATIONS_MAX = 64;
 
   /**
-   * While nothing is committed, only one of so many heartbeats lists the commit indexes of all
-   * members. The others cost both ends much less.
+   * One of so many heartbeats lists the commit indexes of all members. The others cost both ends
+   * much less.
    */
   private static final int LISTS_EVERY = 10;
 
@@ -68,9 +68,11 @@ public final class Heartbeats {
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock: each completes with the answer to a heartbeat that is sent later.
   private List<CompletableFuture<Void>> confirmations = new ArrayList<>();
-  // Only the task uses these: the last commit index that it has seen, and its heartbeats since.
+  // Only the task uses these: the last commit index that it has seen, its heartbeats since, and all
+  // its heartbeats.
   private long committed;
   private long quietBeats;
+  private long beats;
   // Only the task uses this: the further pause after the next failure of a replica.
   private final Backoff backoff = new Backoff(RETRY_INTERVAL, REPLICA_RETRY_MAX);
   // Written by the task. Null unless the follower has accepted the last heartbeat.
@@ -257,12 +259,9 @@ public final class Heartbeats {
     quietBeats = now == committed ? quietBeats + 1 : 0;
     committed = now;
     long match = sender.getFollower().getMatchIndex();
-    // The second one after a commit has what the other followers have answered to the first.
-    boolean plain =
-        match == now
-            && quietBeats > 1
-            && quietBeats % LISTS_EVERY != 0
-            && !sender.hasPendingDataRequests();
+    // The second one after the last commit has what the other followers have answered to the first.
+    boolean lists = beats++ % LISTS_EVERY == 0 || quietBeats == 1;
+    boolean plain = !lists && match >= now && !sender.hasPendingDataRequests();
     if (plain) {
       return requests.commit(match + 1).toByteArray();
     }

@@ -14,8 +14,8 @@ import io.metastore.raft.transport.RequestKind;
 import java.io.IOException;
 import java.net.ProtocolException;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
  * Checks that every request of another member passes, before it has any effect.
@@ -88,8 +88,8 @@ final class PeerGate {
 
   /** Checks that a message of Ratis is from the member that has greeted, and for this one. */
   void check(Greeting from, RaftRpcRequestProto header) throws ProtocolException {
-    requireSender(from, member(RaftPeerId.valueOf(header.getRequestorId())));
-    long addressee = member(RaftPeerId.valueOf(header.getReplyId()));
+    requireSender(from, member(header.getRequestorId()));
+    long addressee = member(header.getReplyId());
     if (addressee != self.member()) {
       throw new ProtocolException(
           "member "
@@ -101,7 +101,7 @@ final class PeerGate {
     }
   }
 
-  private static long member(RaftPeerId peer) throws ProtocolException {
+  private static long member(ByteString peer) throws ProtocolException {
     try {
       return RatisIds.member(peer);
     } catch (NumberFormatException e) {

@@ -129,7 +129,8 @@ public record SeriesSummary(
   /** Returns true if this series has taken the place of another one in the main line. */
   boolean replaces(SeriesSummary old) throws IOException {
     if (decision.getNumber() > 0 || sharesHistory(old)) {
-      return decision.getSilentList().contains(old.mark) || continues(old);
+      boolean demoted = decision.getSide() && decision.getByPerson();
+      return (!demoted && decision.getSilentList().contains(old.mark)) || continues(old);
     } else if (!descent().equals(Descent.getDefaultInstance())) {
       // Release 0.6.0 records no decision, but what it has seen.
       return origin.getSeenList().contains(old.mark)

@@ -209,6 +209,16 @@ final class ArchiveHistoriesTest {
   }
 
   @Test
+  void theRivalsOfAPromotedSeriesThatIsRemovedNeedAPerson() throws IOException {
+    production.restore(3, 0).start().run(1, true);
+    production.run(1, true);
+    String promoted = production.restore(4, 0).start().series.name();
+    var unused = ArchiveChoice.in(archive).promote(promoted);
+    target.files.keySet().removeIf(name -> name.startsWith(promoted));
+    assertThrows(BackupException.class, () -> chosen(RestorePoint.NEWEST));
+  }
+
+  @Test
   void anInterruptedPromotionBesideACopyLeavesNoThirdChoice() throws IOException {
     String first = production.series.name();
     production.begin(1);

@@ -122,7 +122,7 @@ public record ArchiveChoice(
     var earlier = marks(one -> !one.equals(chosen) && !rivals.contains(one));
     var decision = LineDecision.newBuilder().setByPerson(true);
     chosen.series().record(chosen.decision(), decision.clone().addAllSilent(earlier));
-    decision.setSide(true).addAllSilent(marks(one -> ends.contains(one) && !one.equals(chosen)));
+    decision.setSide(true).addAllSilent(marks(one -> line.contains(one) && !one.equals(chosen)));
     for (SeriesSummary rival : rivals) {
       rival.series().record(rival.decision(), decision);
     }

@@ -219,6 +219,31 @@ final class ArchiveHistoriesTest {
   }
 
   @Test
+  void anEarlierSeriesDoesNotStandInForAPromotedOneThatIsRemoved() throws IOException {
+    production.begin(1);
+    production.snapshot();
+    production.run(3, true);
+    theRivalsOfAPromotedSeriesThatIsRemovedNeedAPerson();
+  }
+
+  @Test
+  void anInterruptedPromotionBesideASlowClockLeavesNoThirdChoice() throws IOException {
+    ArchivingCluster second = production.restore(3, 0);
+    second.clockMillis = production.clockMillis + 3_600_000;
+    second.takeOver().run(2, true);
+    ArchivingCluster third = second.restore(second.revision(), 0);
+    third.clockMillis = production.clockMillis;
+    third.takeOver().run(1, true);
+    ArchiveChoice choice = ArchiveChoice.in(archive);
+    String obstacle = second.series.name() + "/manifest-decision-0000000003-person";
+    target.files.put(obstacle, new byte[0]);
+    assertThrows(AssertionError.class, () -> choice.promote(production.series.name()));
+    target.files.remove(obstacle);
+    assertThrows(BackupException.class, () -> chosen(RestorePoint.NEWEST));
+    promote();
+  }
+
+  @Test
   void anInterruptedPromotionBesideACopyLeavesNoThirdChoice() throws IOException {
     String first = production.series.name();
     production.begin(1);

@@ -210,11 +210,7 @@ final class ArchiveHistoriesTest {
 
   @Test
   void theRivalsOfAPromotedSeriesThatIsRemovedNeedAPerson() throws IOException {
-    production.restore(3, 0).start().run(1, true);
-    production.run(1, true);
-    String promoted = production.restore(4, 0).start().series.name();
-    var unused = ArchiveChoice.in(archive).promote(promoted);
-    target.files.keySet().removeIf(name -> name.startsWith(promoted));
+    promoteARivalAndRemoveIt();
     assertThrows(BackupException.class, () -> chosen(RestorePoint.NEWEST));
   }
 
@@ -223,7 +219,16 @@ final class ArchiveHistoriesTest {
     production.begin(1);
     production.snapshot();
     production.run(3, true);
-    theRivalsOfAPromotedSeriesThatIsRemovedNeedAPerson();
+    promoteARivalAndRemoveIt();
+    assertThrows(BackupException.class, () -> chosen(RestorePoint.NEWEST));
+  }
+
+  private void promoteARivalAndRemoveIt() throws IOException {
+    production.restore(3, 0).start().run(1, true);
+    production.run(1, true);
+    String promoted = production.restore(4, 0).start().series.name();
+    var unused = ArchiveChoice.in(archive).promote(promoted);
+    target.files.keySet().removeIf(name -> name.startsWith(promoted));
   }
 
   @Test

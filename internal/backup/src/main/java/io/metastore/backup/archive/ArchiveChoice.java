@@ -113,12 +113,13 @@ public record ArchiveChoice(
       if (!line.contains(one)
           || ends.contains(one)
           || forks.contains(one)
-          || one.replaces(chosen)) {
+          || one.replaces(chosen)
+          || all.stream().filter(chosen::sharesHistory).anyMatch(one::beganBeside)) {
         rivals.add(one);
       }
     }
     rivals.remove(chosen);
-    // In this order, an interruption leaves a doubt, and never a third choice.
+    // In this order, an interruption leaves a doubt, at least until a rival writes again.
     var earlier = marks(one -> !one.equals(chosen) && !rivals.contains(one));
     var decision = LineDecision.newBuilder().setByPerson(true);
     chosen.series().record(chosen.decision(), decision.clone().addAllSilent(earlier));

@@ -106,6 +106,11 @@ public record SeriesSummary(
     return marks.stream().filter(one -> one.getName().equals(series.name())).findFirst();
   }
 
+  /** Returns true if a series of another history was in the archive when this one began. */
+  boolean beganBeside(SeriesSummary other) {
+    return !sharesHistory(other) && other.among(origin.getSeenList()).isPresent();
+  }
+
   /** Returns true if this history began at a revision, by a restore of another one's revision. */
   boolean inherits(long revision, SeriesSummary other, long itsRevision) {
     var parent = descent().getAncestorsList().stream().limit(1);

@@ -208,6 +208,25 @@ final class ArchiveHistoriesTest {
     promote();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPromotionDemotesEveryDrillThatTookOverMeanwhile(boolean afterAGap) throws IOException {
+    ArchivingCluster first = production.restore(production.revision(), 0).takeOver();
+    first.run(20, true);
+    first.restore(first.revision(), 0).takeOver().run(2, true);
+    if (afterAGap) {
+      production.begin(1);
+      production.snapshot();
+    }
+    production.run(3, true);
+    promote();
+
+    assertTrue(production.owns(chosen(RestorePoint.atRevision(production.revision() - 1))));
+    assertTrue(production.owns(chosen(RestorePoint.atRevision(3))));
+    RestorePoint onlyInTheDrill = RestorePoint.atRevision(first.revision() - 1);
+    assertThrows(BackupException.class, () -> chosen(onlyInTheDrill));
+  }
+
   @Test
   void theRivalsOfAPromotedSeriesThatIsRemovedNeedAPerson() throws IOException {
     promoteARivalAndRemoveIt();

@@ -108,13 +108,14 @@ public record ArchiveChoice(
       throw new BackupException("give the whole archive first, not the directory of one series");
     }
     List<SeriesSummary> forks = forks(chosen);
+    List<SeriesSummary> lineage = all.stream().filter(chosen::comesFrom).toList();
     List<SeriesSummary> rivals = new ArrayList<>();
     for (SeriesSummary one : all) {
       if (!line.contains(one)
           || ends.contains(one)
           || forks.contains(one)
           || one.replaces(chosen)
-          || all.stream().filter(chosen::sharesHistory).anyMatch(one::beganBeside)) {
+          || (!lineage.contains(one) && lineage.stream().anyMatch(one::beganAfter))) {
         rivals.add(one);
       }
     }

@@ -106,9 +106,16 @@ public record SeriesSummary(
     return marks.stream().filter(one -> one.getName().equals(series.name())).findFirst();
   }
 
-  /** Returns true if a series of another history was in the archive when this one began. */
-  boolean beganBeside(SeriesSummary other) {
-    return !sharesHistory(other) && other.among(origin.getSeenList()).isPresent();
+  /** Returns true if another series was in the archive when this one began. */
+  boolean beganAfter(SeriesSummary other) {
+    return other.among(origin.getSeenList()).isPresent();
+  }
+
+  /** Returns true if another series belongs to this history, or to one of its ancestors. */
+  boolean comesFrom(SeriesSummary other) {
+    var ancestors = descent().getAncestorsList().stream();
+    return sharesHistory(other)
+        || ancestors.anyMatch(at -> other.isOf(at.getClusterId(), at.getId()));
   }
 
   /** Returns true if this history began at a revision, by a restore of another one's revision. */

@@ -209,20 +209,23 @@ final class ArchiveHistoriesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aPromotionDemotesEveryDrillThatTookOverMeanwhile(boolean afterAGap) throws IOException {
+  @ValueSource(strings = {"restarted", "after a gap", "restored"})
+  void aPromotionDemotesEveryDrillThatTookOverMeanwhile(String how) throws IOException {
+    String oldest = production.series.name();
     ArchivingCluster first = production.restore(production.revision(), 0).takeOver();
     first.run(20, true);
     first.restore(first.revision(), 0).takeOver().run(2, true);
-    if (afterAGap) {
+    if (how.equals("after a gap")) {
       production.begin(1);
       production.snapshot();
+    } else if (how.equals("restored")) {
+      production = production.restore(production.revision(), 0).start();
     }
     production.run(3, true);
     promote();
 
     assertTrue(production.owns(chosen(RestorePoint.atRevision(production.revision() - 1))));
-    assertTrue(production.owns(chosen(RestorePoint.atRevision(3))));
+    assertEquals(oldest, chosen(RestorePoint.atRevision(3)).series().name());
     RestorePoint onlyInTheDrill = RestorePoint.atRevision(first.revision() - 1);
     assertThrows(BackupException.class, () -> chosen(onlyInTheDrill));
   }

@@ -58,7 +58,7 @@ final class RollingUpgradeIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"0.5.0, 6", "0.4.0, 5", "0.3.0, 5", "0.2.0, 4", "0.1.0, 3", "0.0.2, 2"})
+  @CsvSource({"0.6.0, 6", "0.5.0, 6", "0.4.0, 5", "0.3.0, 5", "0.2.0, 4", "0.1.0, 3", "0.0.2, 2"})
   @Tag("compatibility")
   void clusterOfAnOlderReleaseRollsToo(String release, int version) throws Exception {
     upgradeFrom(release, version);

@@ -291,6 +291,11 @@ public final class Nodes {
     return future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
+  /** Returns false while a node has lost its data, and may lack entries that it has confirmed. */
+  public static boolean isIntact(Node node) {
+    return ((RaftNode) node).replication.ratis().isIntact();
+  }
+
   /** Returns true if a node has learned from its store that a member is a replica. */
   public static boolean knowsReplica(Node node, long member) {
     return ((RaftNode) node).replication.ratis().isReplica(member);

@@ -43,6 +43,7 @@ final class Director implements Moment.Listener {
   private final Losses losses;
   private final Operator operator;
   private final ReplicaSteps replicaSteps;
+  private final HangSteps hangs;
   // Taken while a member is being stranded, which other faults would spoil.
   private final Semaphore stranding = new Semaphore(1);
   private final AtomicInteger reactions = new AtomicInteger();
@@ -58,6 +59,7 @@ final class Director implements Moment.Listener {
     this.losses = new Losses(stage, cluster);
     this.operator = new Operator(stage, cluster, losses);
     this.replicaSteps = new ReplicaSteps(stage, cluster, operator, this::take);
+    this.hangs = new HangSteps(stage);
   }
 
   /** Takes all steps. */
@@ -67,15 +69,17 @@ final class Director implements Moment.Listener {
     if (stage.plan.learners() > 0) {
       stage.sleep(LEARNERS_MILLIS);
     }
-    for (int i = 0; i < STEPS && !stage.isOver(); i++) {
+    for (int i = 0; i < STEPS && !stage.isOver() && !hangs.isOver(); i++) {
       stage.sleep(pace.between(30, 400));
       if (pace.chance(0.8)) {
         awaitCommit();
       }
       awaitStranding();
       cluster.unlisted().ifPresent(cluster::start);
+      hangs.count();
       step();
     }
+    hangs.finish();
     stage.sleep(2 * Plan.ELECTION.toMillis());
     awaitStranding();
   }
@@ -111,6 +115,9 @@ final class Director implements Moment.Listener {
     if (moment == Moment.ENTRIES) {
       depose(named(member));
       return;
+    }
+    if (!ofReplica) {
+      hangs.at(moment, member);
     }
     if (moment == Moment.PIECE) {
       named(member).forEach(receiver -> stage.tasks.fork(() -> beginTermWithout(receiver)));
@@ -152,6 +159,7 @@ final class Director implements Moment.Listener {
     if (step.equals(Decision.NONE)) {
       return;
     }
+    hangs.during(step);
     Fault fault = Fault.of(step.verb());
     switch (fault) {
       case ADD_VOTER, ADD_LEARNER ->

@@ -13,6 +13,7 @@ import java.util.List;
  *   metastore.explorer.lanes        most schedules at a time; six for each processor, at most 24
  *   metastore.explorer.patience     seconds within which members must catch up; 90
  *   metastore.explorer.replicas     share of the schedules that have replicas; 0.4
+ *   metastore.explorer.hangs        share of the schedules in which a disk hangs for good; 0.25
  *   metastore.explorer.instances    true for schedules with automatic membership, and no others
  *   metastore.explorer.keep-going   true to go on after a violation
  *   metastore.explorer.traces       folder for the traces of violations; target/explorer

@@ -31,6 +31,8 @@ enum Invariant {
   KEEPS_RUNNING("a member starts, and ends only if it is stopped or removed"),
   ELECTIONS_END("a leader that could be elected can lead, also if new connections are slow"),
   LISTED_MAJORITY("if a majority of the listed voters runs and is connected, writes commit"),
+  WORKING_MAJORITY("if a majority of the voters has working disks, a write commits soon"),
+  READS_GO_ON("a hung disk stops no read or renewal that its leader could have served"),
   SLOW_JOINER("a member that catches up holds up no change of the members"),
   STORE_WITHIN_LOG("a rebuilt store is not ahead of what its member's log has committed"),
   REBUILD("a member whose store is rebuilt serves again"),

@@ -1,5 +1,6 @@
 package io.metastore.raft.explorer;
 
+import org.jspecify.annotations.Nullable;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -207,6 +208,42 @@ final class LogInvariants {
         () -> configurations.values().stream().anyMatch(voters -> voters.isQuorum(members)));
   }
 
+  /**
+   * Returns true if some members are a quorum of the last committed configuration, and of each later
+   * one that is on a working disk.
+   *
+   * @param hung members whose disks hang
+   * @param founders number of the voters while no log has a configuration
+   */
+  boolean isEveryQuorum(Set<String> members, Set<String> hung, int founders) {
+    return guarded.get(
+        () -> {
+          Position from = lastCommittedConfiguration();
+          if (from == null) {
+            return 2 * members.size() > founders;
+          }
+          return configurations.tailMap(from).entrySet().stream()
+              .filter(
+                  one ->
+                      one.getKey().equals(from)
+                          || !hung.containsAll(holders.getOrDefault(one.getKey(), Set.of())))
+              .allMatch(one -> one.getValue().isQuorum(members));
+        });
+  }
+
+  /** Returns true if the newest configuration is committed, and is no part of a change. */
+  boolean isSettled() {
+    return guarded.get(
+        () ->
+            !configurations.isEmpty()
+                && configurations.lastKey().equals(lastCommittedConfiguration())
+                && configurations.lastEntry().getValue().previous().isEmpty());
+  }
+
+  private @Nullable Position lastCommittedConfiguration() {
+    return committed.isEmpty() ? null : configurations.floorKey(committed.lastEntry().getValue());
+  }
+
   /** Returns the last committed entry that a member has synced. */
   Position lastCommittedAt(String member) {
     return guarded.get(
@@ -252,10 +289,7 @@ final class LogInvariants {
   boolean mayBeVoter(String member) {
     return guarded.get(
         () -> {
-          Position from =
-              committed.isEmpty()
-                  ? null
-                  : configurations.floorKey(committed.lastEntry().getValue());
+          Position from = lastCommittedConfiguration();
           return from == null
               || configurations.tailMap(from).values().stream()
                   .anyMatch(

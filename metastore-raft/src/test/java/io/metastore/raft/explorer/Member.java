@@ -1,5 +1,6 @@
 package io.metastore.raft.explorer;
 
+import io.metastore.raft.HookedProvider;
 import io.metastore.api.AutoCluster;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.raft.Node;
@@ -117,7 +118,7 @@ final class Member {
             List.of(URI.create("http://client-of-" + name + ":2379")),
             Optional.empty(),
             RaftLogOptions.DEFAULT),
-        new EngineOptions(Nodes.provider("memory"), Map.of()),
+        new EngineOptions(new HookedProvider("memory", Probes::committing, () -> {}), Map.of()),
         cluster.get().orElseThrow(),
         TuningOptions.DEFAULTS.withElections(
             stage.scaled(Plan.HEARTBEAT), stage.scaled(Plan.ELECTION)),

@@ -36,6 +36,7 @@ record Plan(
     double lagRate,
     List<Fault> faults,
     ReplicaPlan replicas,
+    HangPlan hangs,
     InstancePlan instances) {
 
   static final Duration HEARTBEAT = Duration.ofMillis(30);
@@ -81,6 +82,7 @@ record Plan(
         dice.oneOf(hasLearners ? List.of(0.3, 0.5) : List.of(0.0, 0.05, 0.3)),
         faults(dice, founders),
         ReplicaPlan.of(seed, origin),
+        HangPlan.of(seed, founders, origin),
         InstancePlan.NONE);
   }
 
@@ -105,6 +107,7 @@ record Plan(
         rates.lagRate,
         instances.faults(dice),
         new ReplicaPlan(0, false, false),
+        HangPlan.NONE,
         instances);
   }
 

@@ -1,5 +1,7 @@
 package io.metastore.raft.explorer;
 
+import java.io.FileDescriptor;
+import io.metastore.raft.disk.WatchedDisk;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -100,9 +102,31 @@ public final class Probes {
 
   /** Replaces the sync of the log. */
   public static void forceLog(FileChannel file, boolean metadata) throws IOException {
+    CURRENT.get().ifPresent(run -> run.stage().disks.syncing(run, run.logFolder()));
     force(file, metadata);
     long bytes = file.position();
     CURRENT.get().ifPresent(run -> run.disk().synced(bytes));
+  }
+
+  /** Precedes the sync of a file or folder by its name. */
+  public static void syncing(Object file, Object access) {
+    CURRENT.get().ifPresent(run -> run.stage().disks.syncing(run, (Path) file));
+  }
+
+  /** Precedes the write by which a member tests a disk. */
+  public static void probing(Object disk) {
+    syncing(((WatchedDisk) disk).path(), disk);
+  }
+
+  /** Replaces the sync of the log's mark, which lies beside the store. */
+  public static void sync(FileDescriptor file) throws IOException {
+    CURRENT.get().ifPresent(run -> run.stage().disks.syncing(run, run.directory()));
+    file.sync();
+  }
+
+  /** Precedes each commit of an engine. */
+  static void committing(int number) {
+    CURRENT.get().ifPresent(run -> run.stage().disks.committing(run));
   }
 
   /** Precedes the opening of the log's newest file. */

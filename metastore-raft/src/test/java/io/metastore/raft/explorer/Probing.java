@@ -35,6 +35,8 @@ final class Probing extends ClassVisitor {
           Map.entry("RatisStateMachine.commit/1", "applying"),
           Map.entry("ApplyLoop.apply/1", "draining"),
           Map.entry("RaftStorageImpl.writeRaftConfiguration/1", "storing"),
+          Map.entry("DurableFiles.sync/2", "syncing"),
+          Map.entry("WatchedDisk.probe/0", "probing"),
           Map.entry(APPEND, "handling"),
           Map.entry("RaftServerImpl.installSnapshot/1", "handling"),
           Map.entry("RaftServerImpl.requestVote/1", "handling"),
@@ -201,6 +203,8 @@ final class Probing extends ClassVisitor {
         int opcode, String owner, String called, String descriptor, boolean isInterface) {
       if (owner.equals("java/nio/channels/FileChannel") && called.equals("force")) {
         probe(method.equals(SYNC) ? "forceLog" : "force", "(L" + owner + ";Z)V");
+      } else if (owner.equals("java/io/FileDescriptor") && called.equals("sync")) {
+        probe("sync", "(L" + owner + ";)V");
       } else if (method.equals(COMMIT) && called.equals("updateIncreasingly")) {
         super.visitVarInsn(Opcodes.ALOAD, 0);
         super.visitVarInsn(Opcodes.LLOAD, 3);

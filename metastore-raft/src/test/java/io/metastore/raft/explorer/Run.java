@@ -173,6 +173,14 @@ final class Run {
     return file.startsWith(options.member().dataDirectory());
   }
 
+  Path directory() {
+    return options.member().dataDirectory();
+  }
+
+  Path logFolder() {
+    return directory().resolve("log");
+  }
+
   InetSocketAddress address() {
     return options.member().peerListen().orElseThrow();
   }

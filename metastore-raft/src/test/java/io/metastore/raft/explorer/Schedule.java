@@ -41,6 +41,7 @@ final class Schedule {
       } finally {
         stage.choices.setOpen(false);
         stage.links.heal();
+        stage.disks.release();
       }
     }
   }
@@ -68,6 +69,11 @@ final class Schedule {
     stage.links.heal();
     stage.trace.event("the faults end");
     clients.stop();
+    if (plan.hangs().isOn()) {
+      boolean unused = new WorkingMajority(stage, cluster).writes();
+      stage.disks.release();
+      stage.trace.event("the disks work again");
+    }
     if (plan.origin() == Plan.Origin.TWO_BACKUPS) {
       restoreAgain(cluster.founders().getLast());
     }
@@ -82,6 +88,8 @@ final class Schedule {
       Optional<Restoration> restoration = Restoration.of(stage, cluster, recovery.compared());
       if (restoration.isPresent()) {
         restoration.get().run();
+      } else if (plan.hangs().isOn()) {
+        new HungLeader(stage, cluster).run();
       } else {
         new ListedMajority(stage, cluster).run();
       }

@@ -33,6 +33,7 @@ final class Stage {
   final ElectionInvariants elections;
   final InstanceInvariants instances;
   final Links links;
+  final HungDisks disks = new HungDisks(this);
   final Slowness slowness = new Slowness();
   final Tasks tasks = new Tasks();
 
@@ -113,14 +114,18 @@ final class Stage {
     if (tasks.await(() -> isOver() || condition.call())) {
       return !isOver();
     }
-    Obstacle found = obstacle.get();
+    blame(obstacle.get());
+    return false;
+  }
+
+  /** Reports a violation, unless the machine has been too slow since the reset of the slowness. */
+  void blame(Obstacle found) {
     if (slowness.factor() <= tempo) {
       trace.violation(found.rule(), found.evidence());
     } else {
       trace.event("too slow by a factor of " + slowness.factor() + ": " + found.evidence());
       trace.count(TOO_SLOW);
     }
-    return false;
   }
 
   void listen(Moment.Listener value) {

@@ -34,6 +34,11 @@
  * io.metastore.raft.explorer.Restoration} the voters return to older copies, and a replica does
  * not.
  *
+ * <p><b>Hung disks.</b> In some schedules a disk begins to hang for good, at a moment that {@link
+ * io.metastore.raft.explorer.HangSteps} chooses. While it hangs, {@link
+ * io.metastore.raft.explorer.WorkingMajority} demands a write, and {@link
+ * io.metastore.raft.explorer.HungLeader} demands reads and renewals.
+ *
  * <p><b>Instances.</b> An {@link io.metastore.raft.explorer.InstanceSchedule} has automatic
  * membership in place of an operator. An instance keeps its name here when it gets a new id.
  *

@@ -31,6 +31,8 @@ public final class CallMeter implements Ticket {
   private volatile boolean left; // never reset
   private final AtomicLong waitNanos = new AtomicLong();
   private final AtomicLong workNanos = new AtomicLong();
+  // Of the last proposal; null for a call without one.
+  private volatile SlowRequestLog.@Nullable Replication replication;
   private final String method;
   // A large response is charged after both its answer and the end of its call, in either order.
   private final AtomicInteger stepsLeft = new AtomicInteger(2);
@@ -86,6 +88,11 @@ public final class CallMeter implements Ticket {
   @Override
   public void worked(long nanos) {
     workNanos.addAndGet(nanos);
+  }
+
+  @Override
+  public void replicated(long commitNanos, long applyNanos) {
+    replication = new SlowRequestLog.Replication(commitNanos, applyNanos);
   }
 
   private void count(@Nullable NamedKeys named, int requests, long bytes, long now) {
@@ -155,6 +162,7 @@ public final class CallMeter implements Ticket {
               responseBytes,
               waitBeforeAnswerNanos,
               storeNanos,
+              replication,
               now - answerNanos);
       accounts.slowRequests().add(this, request, now);
     }

@@ -26,6 +26,9 @@ public final class SlowRequestLog {
   private static final int SMALL_BYTES = 1000;
   private static final int UNWRITTEN_LINES_MAX = 8;
 
+  /** Two parts of a write's time in the store: until its commit, and from then on. */
+  record Replication(long commitNanos, long applyNanos) {}
+
   /** Request with its sizes, and the three parts of its duration. */
   record SlowRequest(
       @Nullable NamedKeys keys,
@@ -33,6 +36,7 @@ public final class SlowRequestLog {
       long responseBytes,
       long waitNanos,
       long storeNanos,
+      @Nullable Replication replication,
       long sendNanos) {}
 
   private final long storeNanosMax;
@@ -102,6 +106,11 @@ public final class SlowRequestLog {
         .addKeyValue("wait-ms", TimeUnit.NANOSECONDS.toMillis(request.waitNanos()))
         .addKeyValue("store-ms", TimeUnit.NANOSECONDS.toMillis(request.storeNanos()))
         .addKeyValue("send-ms", TimeUnit.NANOSECONDS.toMillis(request.sendNanos()));
+    Replication write = request.replication();
+    if (write != null) {
+      line.addKeyValue("commit-ms", TimeUnit.NANOSECONDS.toMillis(write.commitNanos()))
+          .addKeyValue("apply-ms", TimeUnit.NANOSECONDS.toMillis(write.applyNanos()));
+    }
     if (leftOut > 0) {
       line.addKeyValue("suppressed", leftOut);
     }

@@ -77,6 +77,17 @@ final class SlowRequestLogTest {
   }
 
   @Test
+  void theLineOfAWriteSaysHowLongItsCommitAndItsApplyTook() {
+    var meter =
+        new CallMeter(accounts, new Account(new CallOrigin(null, "", 0), "", ""), "KV/Test");
+    meter.started(PUT);
+    millis += 150;
+    meter.replicated(TimeUnit.MILLISECONDS.toNanos(30), TimeUnit.MILLISECONDS.toNanos(119));
+    meter.answered(1);
+    assertTrue(lines().getFirst().endsWith("store-ms=150, send-ms=0, commit-ms=30, apply-ms=119]"));
+  }
+
+  @Test
   void aLoginHasOnlyTheTotalLimitAndShowsNoCredentials() {
     var login = AuthenticateRequest.newBuilder().setName("secret").setPassword("secret").build();
     call(login, 1, 0, 300, 0);

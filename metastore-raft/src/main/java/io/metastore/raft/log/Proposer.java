@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -64,8 +65,22 @@ public final class Proposer implements Consensus.Log, LocalProposals {
    * Proposals of one log entry.
    *
    * @param answered completes when the log has answered the submission
+   * @param committedNanos time at which this member began to apply the entry; null before that
    */
-  private record Batch(List<PendingProposal> proposals, CompletableFuture<Void> answered) {
+  private record Batch(
+      List<PendingProposal> proposals,
+      CompletableFuture<Void> answered,
+      long submittedNanos,
+      AtomicReference<@Nullable Long> committedNanos) {
+    Batch(List<PendingProposal> proposals, CompletableFuture<Void> answered) {
+      this(proposals, answered, System.nanoTime(), new AtomicReference<>());
+    }
+
+    /** Tells the caller of a proposal where its time went, just before its outcome. */
+    void account(PendingProposal pending, long nowNanos) {
+      long committed = Objects.requireNonNullElse(committedNanos.get(), nowNanos);
+      pending.ticket().replicated(committed - submittedNanos, nowNanos - committed);
+    }
 
     /** Returns true if a caller still waits. */
     boolean isWanted() {
@@ -174,7 +189,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   }
 
   private void submit(Batch batch) {
-    long now = System.nanoTime();
+    long now = batch.submittedNanos();
     for (PendingProposal pending : batch.proposals()) {
       pending.ticket().waited(now - pending.proposedNanos());
       if (pending.isAbandoned(now)) {
@@ -294,9 +309,11 @@ public final class Proposer implements Consensus.Log, LocalProposals {
       timeoutCodes.observe();
       List<PendingProposal> expired = new ArrayList<>();
       queue.waiting().forEach(pending -> addIfExpired(pending, now, expired));
-      batches
-          .values()
-          .forEach(batch -> batch.proposals().forEach(p -> addIfExpired(p, now, expired)));
+      for (Batch batch : batches.values()) {
+        int before = expired.size();
+        batch.proposals().forEach(pending -> addIfExpired(pending, now, expired));
+        expired.subList(before, expired.size()).forEach(pending -> batch.account(pending, now));
+      }
       expired.forEach(pending -> fail(pending, timeoutCodes.codeOf(pending)));
       // An entry that came with a snapshot is never applied here, so replied() does not remove it.
       batches.values().removeIf(batch -> batch.answered().isDone() && !batch.isWanted());
@@ -319,7 +336,12 @@ public final class Proposer implements Consensus.Log, LocalProposals {
     if (entry.origin() != origin) {
       return Optional.empty();
     }
-    return Optional.ofNullable(batches.get(entry.batch())).map(Proposer::proposals);
+    Batch batch = batches.get(entry.batch());
+    if (batch == null) {
+      return Optional.empty();
+    }
+    batch.committedNanos().compareAndSet(null, System.nanoTime());
+    return Optional.of(proposals(batch));
   }
 
   private static List<Proposal> proposals(Batch batch) {
@@ -332,6 +354,8 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   public void replied(EntryCodec.Header entry, List<Reply> replies) {
     Batch batch = batches.remove(entry.batch());
     if (batch != null) {
+      long now = System.nanoTime();
+      batch.proposals().forEach(pending -> batch.account(pending, now));
       PendingProposal.answer(batch.proposals(), replies);
     }
   }

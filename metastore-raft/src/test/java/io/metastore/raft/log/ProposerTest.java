@@ -14,6 +14,7 @@ import io.metastore.core.apply.EntryCodec;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.consensus.Reply;
 import io.metastore.core.fair.Flow;
+import io.metastore.core.fair.Ticket;
 import io.metastore.core.message.LeaseCheckpointRequest;
 import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.Proposal;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -127,6 +129,55 @@ final class ProposerTest {
       assertSame(replies.get(i), outcomes.get(i).get());
     }
     assertEquals(0, proposer.pendingCount());
+    proposer.close();
+  }
+
+  /** Ticket that keeps the two times of its proposal. */
+  private record Timed(Flow flow, List<Long> nanos) implements Ticket {
+    Timed() {
+      this(new Flow("timed", ""), new CopyOnWriteArrayList<>());
+    }
+
+    @Override
+    public void replicated(long commitNanos, long applyNanos) {
+      nanos.addAll(List.of(commitNanos, applyNanos));
+    }
+  }
+
+  @Test
+  void theTimeOfAProposalIsSplitWhereItsApplyBegins() throws Exception {
+    Proposer proposer = started(10, LONG);
+    Timed ticket = new Timed();
+    long proposed = System.nanoTime();
+    CompletableFuture<Reply> outcome = proposer.propose(proposal("a"), LONG, ticket);
+    FakeRaftLog.Submission submission = log.submitted();
+    long committing = System.nanoTime();
+    assertTrue(proposer.find(header(submission)).isPresent());
+    long committed = System.nanoTime();
+    Thread.sleep(20);
+    apply(proposer, submission);
+    long ended = System.nanoTime();
+    outcome.get();
+
+    long commit = ticket.nanos().getFirst();
+    long apply = ticket.nanos().getLast();
+    assertTrue(commit > 0 && commit <= committed - proposed, ticket::toString);
+    assertTrue(apply >= 20_000_000 && apply <= ended - committing, ticket::toString);
+    proposer.close();
+  }
+
+  @Test
+  void aProposalThatTimesOutBeforeItsCommitHasNoTimeOfApply() throws Exception {
+    Proposer proposer = started(10, Duration.ZERO);
+    Timed ticket = new Timed();
+    log.holdDeadlines();
+    CompletableFuture<Reply> outcome =
+        proposer.propose(proposal("a"), Duration.ofMillis(1), ticket);
+    var unused = log.submitted();
+    log.letDeadlinesPass();
+    assertEquals(ErrorCode.TIMEOUT, failure(outcome));
+    assertTrue(ticket.nanos().getFirst() > 0);
+    assertEquals(0, ticket.nanos().getLast());
     proposer.close();
   }
 

@@ -24,8 +24,8 @@ public final class Execution {
    * @param ledger checks the caller's permissions, and receives changes of users and roles
    * @param collector collects the records of the reply. Without one they are collected into the
    *     writer's room, and a reply that exceeds the room is dropped
-   * @throws IllegalStateException if this release does not know the command; the node must then
-   *     stop
+   * @throws IllegalStateException if this release does not know the command, or refuses it after a
+   *     change; the node must then stop
    */
   public static Reply execute(
       long index,
@@ -34,6 +34,7 @@ public final class Execution {
       AuthLedger ledger,
       @Nullable RangeCollector collector) {
     requireKnown(index, proposal);
+    long writes = writer.view().writes();
     try {
       RangeCollector ranges =
           collector == null ? RangeCollector.into(writer.replyRoom()) : collector;
@@ -42,7 +43,13 @@ public final class Execution {
       writer.endCommand();
       return fits ? new Reply.Done(response) : new Reply.Refused(ErrorCode.REPLY_TOO_LARGE);
     } catch (MetastoreException e) {
-      // A command throws this only before its first change.
+      // A change cannot be undone, and the caller of a refused command expects none.
+      if (writer.view().writes() != writes) {
+        throw new IllegalStateException(
+            "log entry %d was refused after %d changes"
+                .formatted(index, writer.view().writes() - writes),
+            e);
+      }
       return new Reply.Refused(e.code());
     }
   }

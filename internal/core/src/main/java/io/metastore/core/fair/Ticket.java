@@ -25,4 +25,12 @@ public interface Ticket {
 
   /** Records time that a thread has spent on the call. */
   default void worked(long nanos) {}
+
+  /**
+   * Records the times of a proposal that has left this member's queue.
+   *
+   * @param commitNanos until this member began to apply the proposal, or the call timed out
+   * @param applyNanos from then on
+   */
+  default void replicated(long commitNanos, long applyNanos) {}
 }

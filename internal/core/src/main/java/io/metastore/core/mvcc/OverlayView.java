@@ -49,6 +49,7 @@ public final class OverlayView implements StorageView {
   // Counted since the last spill, as if no key were written twice.
   private int operations;
   private long bytes;
+  private long writes;
 
   /**
    * Creates an empty overlay over a view.
@@ -84,6 +85,11 @@ public final class OverlayView implements StorageView {
   /** Returns true if anything was written since the last spill. */
   boolean hasChanges() {
     return operations > 0;
+  }
+
+  /** Returns the number of all changes so far, also of the spilled ones. */
+  public long writes() {
+    return writes;
   }
 
   /** Adds all further changes, except those of LOG, to digests, in their order. */
@@ -154,6 +160,7 @@ public final class OverlayView implements StorageView {
   }
 
   private void count(int more) {
+    writes++;
     operations++;
     bytes += more;
   }

@@ -25,12 +25,14 @@ import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
+import io.metastore.core.mvcc.range.RangeCollector;
 import io.metastore.core.mvcc.range.RangeReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Multi-version keys on a real engine, written in drains. Belongs to one thread. */
 public final class DrainedStore implements AutoCloseable {
@@ -51,6 +53,9 @@ public final class DrainedStore implements AutoCloseable {
   private final RecordCache cache = new RecordCache(4, 1 << 10);
 
   private ReplyRoom replyRoom = new ReplyRoom(Long.MAX_VALUE);
+
+  /** Replaces the usual collector of ranges. */
+  @Nullable RangeCollector collector;
 
   /** Makes replies to commands smaller from now on. */
   void limitReplies(long bytesMax) {
@@ -81,7 +86,7 @@ public final class DrainedStore implements AutoCloseable {
     AuthLedger ledger = new AuthLedger(AuthTable.read(published.view()), writer.view());
     List<Reply> replies = new ArrayList<>();
     for (Proposal proposal : proposals) {
-      replies.add(Execution.execute(1, proposal, writer, ledger, null));
+      replies.add(Execution.execute(1, proposal, writer, ledger, collector));
     }
     StoreState state = writer.finish(published.state().appliedIndex() + 1, TERM);
     engine.commit(batch);

@@ -133,8 +133,8 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /** Starts a server of the distribution in a folder, without waiting for it. */
-  static ServerProcess launchRelease(Path release, Path folder, int clientPort, String... flags)
-      throws IOException {
+  public static ServerProcess launchRelease(
+      Path release, Path folder, int clientPort, String... flags) throws IOException {
     return launch(
         List.of(release.resolve("bin/metastore").toString(), "serve"),
         Map.of(

@@ -102,10 +102,6 @@ final class Guards {
     return handover;
   }
 
-  RunningHandoverMember handoverMember() {
-    return handoverMember;
-  }
-
   DivergenceCheck check() {
     return check;
   }

@@ -119,7 +119,7 @@ final class Replication {
     this.timer = timer;
     TuningOptions tuning = options.tuning();
     BooleanSupplier electable = () -> disks.work() && !views.isDistrusted();
-    ratis = new RatisServer(options, directory, isAlone(), localPeer, disks.log(), electable);
+    ratis = new RatisServer(options, directory, isAlone(), localPeer, disks, electable);
     var limits =
         new ProposeStage.Limits(
             tuning.limits().proposalQueueMax(),

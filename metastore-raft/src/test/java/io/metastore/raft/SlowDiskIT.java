@@ -95,7 +95,6 @@ final class SlowDiskIT {
     TestCluster.until("it follows", () -> !leader.replication.log().status().isLeader());
     Duration stalled = leader.disks.store().stalledFor();
     commit.close();
-    // From eight seconds on, any voter would do.
     assertTrue(stalled.toSeconds() < 8, stalled::toString);
   }
 

@@ -2,7 +2,6 @@ package io.metastore.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.raft.ratis.RatisMembership;
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Handovers from a stalled disk while other voters are missing or stall too. */
+/** A leader whose disk stalls, while other voters are missing or stall too. */
 @SuppressWarnings("NullAway.Init") // Each test calls start first.
 final class StalledDiskIT {
   @TempDir private Path temp;
@@ -49,26 +48,29 @@ final class StalledDiskIT {
     return writes.getLast();
   }
 
-  /** The guard has considered a handover at each look that has found the write. */
+  /** The followers have polled for many heartbeats, and nobody has begun a term. */
   private void assertLeaderStays() throws Exception {
-    WatchedDisk log = leader.disks.log();
-    for (int looks = 0; looks < 3; looks++) {
-      var seen = log.blockedFor();
-      TestCluster.until("the next look", () -> !log.blockedFor().equals(seen));
-    }
-    assertEquals(0, leader.guards.handoverMember().resignedTerm());
-    assertTrue(isIndispensable());
+    long term = leader.replication.log().status().term();
+    awaitHeartbeatsForASecond();
     assertEquals(List.of("key"), Nodes.keys(cluster.node(followers.getLast())));
+    assertEquals(
+        term, ((RaftNode) cluster.node(followers.getLast())).replication.log().status().term());
   }
 
-  private boolean isIndispensable() {
-    return leader.guards.handoverMember().isIndispensable(leader.replication.log().status().term());
+  private void awaitHeartbeatsForASecond() throws InterruptedException {
+    long later = System.nanoTime() + Duration.ofSeconds(1).toNanos();
+    RatisMembership log = new RatisMembership(leader.replication.ratis());
+    TestCluster.until("its heartbeats go on", () -> !log.answeredSince(later).isEmpty());
   }
 
-  private void assertLeaderHandsOver() throws Exception {
-    TestCluster.until("it follows", () -> !leader.replication.log().status().isLeader());
-    assertTrue(leader.guards.handoverMember().resignedTerm() > 0);
-    assertEquals(List.of("key"), Nodes.keys(cluster.node(followers.getLast())));
+  private void assertLeaderIsReplaced() throws Exception {
+    long stalled = leader.replication.log().status().memberId();
+    RaftNode follower = (RaftNode) cluster.node(followers.getLast());
+    TestCluster.until(
+        "another one leads",
+        () -> !List.of(0L, stalled).contains(follower.replication.log().status().leaderId()));
+    Nodes.put(follower, "key", "later");
+    assertEquals(List.of("key"), Nodes.keys(follower));
   }
 
   @Test
@@ -78,7 +80,7 @@ final class StalledDiskIT {
     stall(leader.disks.log());
     assertLeaderStays();
     cluster.start(followers.getFirst());
-    assertLeaderHandsOver();
+    assertLeaderIsReplaced();
   }
 
   @Test
@@ -89,7 +91,7 @@ final class StalledDiskIT {
     stall(leader.disks.log());
     assertLeaderStays();
     other.close();
-    assertLeaderHandsOver();
+    assertLeaderIsReplaced();
   }
 
   /** Restarts a follower with a store that commits only while the gate is open, and elects it. */
@@ -116,20 +118,20 @@ final class StalledDiskIT {
   }
 
   @Test
-  void aLeaderThatStallsBeforeItServesFallsSilentOnlyIfTheOthersAreAQuorum() throws Exception {
+  void aLeaderThatStallsBeforeItServesIsReplacedOnlyIfTheOthersAreAQuorum() throws Exception {
     start(3);
     Semaphore gate = new Semaphore(1);
     try {
       electBehind(gate, followers.getLast());
       TestCluster.until("the disk stalls", leader.disks.log()::isStalled);
-      long stalledNanos = System.nanoTime();
-      RatisMembership log = new RatisMembership(leader.replication.ratis());
-      assertFalse(log.isLeaderReady());
-      TestCluster.until(
-          "its heartbeats go on",
-          () -> !log.answeredSince(stalledNanos + Duration.ofSeconds(1).toNanos()).isEmpty());
+      assertFalse(new RatisMembership(leader.replication.ratis()).isLeaderReady());
+      awaitHeartbeatsForASecond();
       cluster.start(followers.getFirst());
-      TestCluster.until("it follows", () -> !leader.replication.log().status().isLeader());
+      long stalled = leader.replication.log().status().memberId();
+      RaftNode back = (RaftNode) cluster.node(followers.getFirst());
+      TestCluster.until(
+          "another one leads",
+          () -> !List.of(0L, stalled).contains(back.replication.log().status().leaderId()));
     } finally {
       gate.release();
     }
@@ -140,7 +142,6 @@ final class StalledDiskIT {
     start(3);
     cluster.stop(followers.getFirst());
     stall(leader.disks.store());
-    assertFalse(isIndispensable());
-    assertLeaderHandsOver();
+    assertLeaderIsReplaced();
   }
 }

@@ -1,5 +1,6 @@
 package io.metastore.app.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -22,10 +23,10 @@ final class LoopDisk implements AutoCloseable {
   static final List<String> FILE_SYSTEMS = List.of("ext4", "xfs");
 
   /**
-   * Ends all writing, and flushes neither data nor journal. ext4 has the same ioctl as XFS. It
-   * would take any file system down, so the check and the ioctl use the same open directory.
+   * Enters the mount of this disk. The commands after it would stop any file system, so they use
+   * the same open directory as this check.
    */
-  private static final String SHUT_DOWN =
+  private static final String ENTER =
       """
       cd "$MOUNT"
       if ! device=$(mountpoint --fs-devno .) ||
@@ -33,8 +34,15 @@ final class LoopDisk implements AutoCloseable {
         echo "$MOUNT is not the mount of $IMAGE" >&2
         exit 1
       fi
-      xfs_io -x -c shutdown .
       """;
+
+  /** Ends all writing, and flushes neither data nor journal. ext4 has the same ioctl as XFS. */
+  private static final String SHUT_DOWN = ENTER + "xfs_io -x -c shutdown .";
+
+  /** Thaws at the end of its input, and so also if the test is killed. */
+  private static final String FREEZE =
+      ENTER
+          + "trap '' HUP INT TERM; fsfreeze --freeze .; echo frozen || true; cat; fsfreeze --unfreeze .";
 
   private final Path folder;
   private final SmallDisk disk;
@@ -92,6 +100,19 @@ final class LoopDisk implements AutoCloseable {
     assertThrows(IOException.class, this::commitJournal, "the disk still works");
   }
 
+  /** Makes every write wait until the result is closed. */
+  AutoCloseable freeze() throws IOException {
+    Process holder =
+        Command.prepare(folder, variables(folder), command(disk.wrapper(), FREEZE))
+            .redirectErrorStream(true)
+            .start();
+    assertEquals("frozen", holder.inputReader().readLine());
+    return () -> {
+      holder.getOutputStream().close();
+      assertEquals(0, holder.waitFor(), "the disk is still frozen");
+    };
+  }
+
   /** Mounts what has reached the device. No file may be open. */
   void remount() throws IOException, InterruptedException {
     run("umount \"$MOUNT\"; mount -o loop \"$IMAGE\" \"$MOUNT\"");
@@ -104,20 +125,24 @@ final class LoopDisk implements AutoCloseable {
 
   private static void run(List<String> wrapper, Path folder, String script)
       throws IOException, InterruptedException {
-    Command result =
-        Command.run(
-            folder,
-            Map.of(
-                "PATH",
-                "/usr/sbin:/usr/bin:/sbin:/bin",
-                "MOUNT",
-                folder.resolve("disk").toString(),
-                "IMAGE",
-                folder.resolve("image").toString()),
-            Stream.concat(wrapper.stream(), Stream.of("sh", "-ec", script)).toArray(String[]::new));
+    Command result = Command.run(folder, variables(folder), command(wrapper, script));
     if (result.exitCode() != 0) {
       throw new IOException("a command for the disk has failed: " + result);
     }
+  }
+
+  private static Map<String, String> variables(Path folder) {
+    return Map.of(
+        "PATH",
+        "/usr/sbin:/usr/bin:/sbin:/bin",
+        "MOUNT",
+        folder.resolve("disk").toString(),
+        "IMAGE",
+        folder.resolve("image").toString());
+  }
+
+  private static String[] command(List<String> wrapper, String script) {
+    return Stream.concat(wrapper.stream(), Stream.of("sh", "-ec", script)).toArray(String[]::new);
   }
 
   @Override

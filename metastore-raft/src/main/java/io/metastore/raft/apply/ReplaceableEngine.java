@@ -216,6 +216,11 @@ public final class ReplaceableEngine implements StorageEngine {
     return new Retired(before);
   }
 
+  /** Returns the disk to which the engines write. */
+  public WatchedDisk disk() {
+    return disk;
+  }
+
   /** Returns the record of damage to the current engine. */
   public StoreDamage damage() {
     return damage;

@@ -4,8 +4,6 @@ import io.metastore.raft.directory.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -33,9 +31,9 @@ public record MemberDisks(WatchedDisk log, WatchedDisk store) {
     return !log.isStalled() && !store.isStalled();
   }
 
-  /** Returns how long a call that stalls a disk has run; zero if none runs. */
-  public Duration blockedFor() {
-    return Collections.max(List.of(log.blockedFor(), store.blockedFor()));
+  /** Returns true while a call runs that stalls a disk. */
+  public boolean isBlocked() {
+    return log.isBlocked() || store.isBlocked();
   }
 
   /** Returns true if a disk has so little free space that the log is kept short. */

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * that a disk that is always slow does not alternate.
  *
  * <p>Some calls write for many seconds although the disk works. If one does, a probe writes a few
- * bytes beside it, and the probe must not take long.
+ * bytes beside it, and the probe must not take long. Elections use probes too.
  *
  * <p>Thread-safe; {@link #look} and {@link #lookForSlowWrite} belong to one task.
  */
@@ -73,14 +73,18 @@ public final class WatchedDisk {
     }
   }
 
+  private record Probe(long endNanos, Duration took) {}
+
   private final String name;
   private final Path path;
   private final Set<Call> running = ConcurrentHashMap.newKeySet();
   private final Semaphore probeDue = new Signals();
+  // Written by the probe loop. Null unless its last probe has succeeded.
+  private volatile @Nullable Probe lastProbe;
   // Start of the call with which the disk stalled; null while it works. Written by the watching
   // task, like the fields below.
   private volatile @Nullable Long stalledSince;
-  private volatile Duration blockedFor = Duration.ZERO;
+  private volatile @Nullable Call blocking;
   private volatile SlowLooks slowLooks = SlowLooks.NONE;
   private int looksWithoutSlowCall;
 
@@ -127,15 +131,14 @@ public final class WatchedDisk {
     for (Call call : running) {
       call.looks++;
       if (call.mayTakeLong) {
-        if (call.looks % LOOKS_IN_LIMIT == 0 && probeDue.availablePermits() == 0) {
-          probeDue.release();
+        if (call.looks % LOOKS_IN_LIMIT == 0) {
+          requestProbe();
         }
       } else if (call.looks > LOOKS_IN_LIMIT) {
         slow = call;
       }
     }
-    blockedFor =
-        Duration.ofNanos(slow == null ? 0 : Math.max(1, System.nanoTime() - slow.startNanos));
+    blocking = slow;
     if (slow != null) {
       looksWithoutSlowCall = 0;
       if (stalledSince == null) {
@@ -164,14 +167,36 @@ public final class WatchedDisk {
     return slowLooks;
   }
 
-  /** Writes a few bytes whenever a long call makes that necessary, until interrupted. */
+  private void requestProbe() {
+    if (!isProbeDue()) {
+      probeDue.release();
+    }
+  }
+
+  /**
+   * Asks for a probe, and returns how long the one before has taken. Does not wait, so the caller
+   * must ask again and again.
+   *
+   * @param interval longest time between two such calls
+   * @return empty if that probe has failed, or is so old that the next one should have ended
+   */
+  public Optional<Duration> recentProbe(Duration interval) {
+    requestProbe();
+    return Optional.ofNullable(lastProbe)
+        .filter(last -> System.nanoTime() - last.endNanos() < last.took().plus(interval).toNanos())
+        .map(Probe::took);
+  }
+
+  /** Writes a few bytes whenever a probe is requested, until interrupted. */
   public void probeLoop() throws InterruptedException {
     while (true) {
       probeDue.acquire();
       Call watched = write();
       try {
-        // The long call fails as well if the disk does, and stops the member.
-        boolean unused = probe();
+        // A long call fails as well if the disk does, and stops the member.
+        boolean written = probe();
+        long now = System.nanoTime();
+        lastProbe = written ? new Probe(now, Duration.ofNanos(now - watched.startNanos)) : null;
       } finally {
         watched.close();
       }
@@ -206,14 +231,10 @@ public final class WatchedDisk {
     return stalledSince != null;
   }
 
-  /** Returns true if the last look has found a slow call. */
+  /** Returns true while the call runs that the last look has found to be too slow. */
   public boolean isBlocked() {
-    return !blockedFor.isZero();
-  }
-
-  /** Returns how long that call had run at the last look; zero if there was none. */
-  public Duration blockedFor() {
-    return blockedFor;
+    Call slow = blocking;
+    return slow != null && running.contains(slow);
   }
 
   /** Returns the time since the disk stalled; zero if it works. */

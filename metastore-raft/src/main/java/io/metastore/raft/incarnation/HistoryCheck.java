@@ -41,9 +41,10 @@ final class HistoryCheck {
   void run() throws InterruptedException, IOException, StartException {
     Leaderships leaderships = handshake.leaderships();
     while (true) {
-      if (leaderships.awaitChange(network.timeout())) {
-        leaderships.save();
-      } else if (!leaderships.hasHeardLeaderWithin(network.timeout()) && isOutvoted()) {
+      boolean changed = leaderships.awaitChange(network.timeout());
+      // Also without a change, for the runs that this member has met while its disk stalled.
+      leaderships.save();
+      if (!changed && !leaderships.hasHeardLeaderWithin(network.timeout()) && isOutvoted()) {
         throw new StartException(
             "the cluster has another history than this member, because voters were started on"
                 + " older copies of their data directories: empty this member's data directory,"

@@ -5,18 +5,26 @@ import io.metastore.core.message.IncarnationState;
 import io.metastore.core.message.KnownRun;
 import io.metastore.core.message.LastEntry;
 import io.metastore.core.message.Leadership;
+import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.SealedFile;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
@@ -27,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * other members that it has met. The file is in the folder of the log, so that it is lost and
  * copied together with the log.
  *
- * <p>Thread-safe. A change is on the disk before it can be read; reading never waits.
+ * <p>Thread-safe. Reading never waits. A change is on the disk before it can be read, except the
+ * run of another member: a stalled disk must not keep members apart.
  */
 public final class Incarnation {
   private static final String FILE = "incarnation";
@@ -47,18 +56,31 @@ public final class Incarnation {
   /** Incarnation of a founder whose cluster began without records. */
   private static final long UNRECORDED = 1;
 
+  /** Interval at which a handshake that waits for the disk looks for a stall. */
+  private static final Duration STALL_INTERVAL = Duration.ofMillis(20);
+
   // Null for a member that never has others.
   private final @Nullable Path file;
   private final IncarnationState stored;
+  private final WatchedDisk disk;
+  private final Executor saver;
   private final ReentrantLock writing = new ReentrantLock();
-  // Written under the lock. Not admitted until this run has begun.
-  private volatile IncarnationState state = IncarnationState.getDefaultInstance();
-
+  // Not admitted until this run has begun.
+  private final AtomicReference<IncarnationState> state =
+      new AtomicReference<>(IncarnationState.getDefaultInstance());
+  // Written under the lock: the state on the disk.
+  private volatile IncarnationState written = IncarnationState.getDefaultInstance();
+  // The one write for which handshakes wait.
+  private final AtomicReference<CompletableFuture<Void>> saving =
+      new AtomicReference<>(CompletableFuture.completedFuture(null));
   private volatile boolean beganBlank;
   // Changes once.
   private volatile boolean forked;
 
-  private Incarnation(@Nullable Path file, IncarnationState stored) {
+  private Incarnation(
+      @Nullable Path file, IncarnationState stored, WatchedDisk disk, Executor saver) {
+    this.disk = disk;
+    this.saver = saver;
     this.file = file;
     this.stored = stored;
   }
@@ -68,20 +90,24 @@ public final class Incarnation {
    *
    * @param log folder of the member's log
    * @param alone true if the member has no peers and no peer port, and so needs no record
+   * @param disk disk of the log
+   * @param saver runs a task that waits for the disk
    * @throws StartException if the record is damaged, or the log is forked
    */
-  public static Incarnation open(Path log, boolean alone) throws IOException, StartException {
+  public static Incarnation open(Path log, boolean alone, WatchedDisk disk, Executor saver)
+      throws IOException, StartException {
     if (Files.exists(log.resolve(FORKED_FILE))) {
       throw forkRefusal();
     }
     Path file = log.resolve(FILE);
     if (!Files.exists(file)) {
-      return new Incarnation(alone ? null : file, IncarnationState.getDefaultInstance());
+      return new Incarnation(
+          alone ? null : file, IncarnationState.getDefaultInstance(), disk, saver);
     }
     Optional<byte[]> content = SealedFile.read(file);
     try {
       if (content.isPresent()) {
-        return new Incarnation(file, IncarnationState.parseFrom(content.get()));
+        return new Incarnation(file, IncarnationState.parseFrom(content.get()), disk, saver);
       }
     } catch (InvalidProtocolBufferException e) {
       throw new IOException("cannot read " + file, e);
@@ -99,7 +125,8 @@ public final class Incarnation {
   public void begin(boolean blank, List<Long> founders) throws IOException {
     beganBlank = blank;
     if (stored.getRunsCount() > 0) {
-      change(none -> withRun(stored, next(stored.getRunsList().getLast())));
+      long run = next(stored.getRunsList().getLast());
+      change(none -> withRun(stored, run));
     } else {
       long first = next(0);
       change(
@@ -137,7 +164,7 @@ public final class Incarnation {
   }
 
   IncarnationState state() {
-    return state;
+    return state.get();
   }
 
   /** Returns the leaderships that the last run has recorded. */
@@ -151,7 +178,7 @@ public final class Incarnation {
 
   /** Records that the cluster is in use. The member that showed it may be down a moment later. */
   void recordClusterInUse() throws IOException {
-    if (!state.getAdmitted() && !state.getClusterUsed()) {
+    if (!state().getAdmitted() && !state().getClusterUsed()) {
       change(now -> now.toBuilder().setClusterUsed(true).build());
     }
   }
@@ -163,7 +190,7 @@ public final class Incarnation {
 
   /** Returns true if this member may take part in Raft. */
   public boolean isAdmitted() {
-    return state.getAdmitted() && !forked;
+    return state().getAdmitted() && !forked;
   }
 
   /** Ends the use of this log at once and for good; see {@link ForkGuard}. */
@@ -172,7 +199,7 @@ public final class Incarnation {
     try {
       forked = true;
       if (file != null) {
-        write(file.resolveSibling(FORKED_FILE), state.toByteArray());
+        write(file.resolveSibling(FORKED_FILE), state().toByteArray());
       }
     } finally {
       writing.unlock();
@@ -195,17 +222,17 @@ public final class Incarnation {
 
   /** Returns the incarnation of another member; 0 if it has not introduced itself. */
   public long of(long member) {
-    return States.known(state, member).map(KnownRun::getIncarnation).orElse(0L);
+    return States.known(state(), member).map(KnownRun::getIncarnation).orElse(0L);
   }
 
   /** Returns true if an earlier incarnation may have voted in a term. */
   public boolean mayHaveVotedIn(long term) {
-    return term <= state.getSpentTerm();
+    return term <= state().getSpentTerm();
   }
 
   /** Returns the last entry that an earlier incarnation may have confirmed. */
   public LastEntry floor() {
-    return state.getFloor();
+    return state().getFloor();
   }
 
   /** Returns true if a log may lack entries that an earlier incarnation has confirmed. */
@@ -218,12 +245,58 @@ public final class Incarnation {
    *
    * @param removed true for a member that may be forgotten. Replicas come and go, and must not push
    *     out the record of a voter
+   * @throws IOException if the disk stalls and the member is not admitted. Its admission relies on
+   *     this record; see {@link Ballot}
    */
   void recordRunOf(long member, IncarnationState other, LongPredicate removed) throws IOException {
-    // Nearly always nothing is new, and then a stalled disk must not hold up the connection.
-    if (!met(state, member, other, removed).equals(state)) {
-      change(now -> met(now, member, other, removed));
+    state.updateAndGet(now -> met(now, member, other, removed));
+    while (!disk.isBlocked()) {
+      if (written.equals(state())) {
+        return;
+      }
+      awaitSaving();
     }
+    if (!other.getAdmitted()) {
+      throw stalled();
+    }
+  }
+
+  /** Waits a moment for the disk. Begins a write unless one is under way. */
+  private void awaitSaving() throws IOException {
+    CompletableFuture<Void> next = new CompletableFuture<>();
+    if (saving.updateAndGet(last -> last.isDone() ? next : last).equals(next)) {
+      saver.execute(() -> save(next));
+    }
+    try {
+      saving.get().get(STALL_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException e) {
+      // The caller looks for a stall, and waits again.
+    } catch (ExecutionException e) {
+      throw new IOException("the record of this member was not written", e.getCause());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("this member stops");
+    }
+  }
+
+  private void save(CompletableFuture<Void> done) {
+    try {
+      change(UnaryOperator.identity());
+      done.complete(null);
+    } catch (IOException | RuntimeException | Error e) {
+      done.completeExceptionally(e);
+    }
+  }
+
+  /** Refuses a handshake that would have to wait for a stalled disk. */
+  void requireWorkingDisk() throws IOException {
+    if (disk.isBlocked()) {
+      throw stalled();
+    }
+  }
+
+  private static IOException stalled() {
+    return new IOException("the disk of this member's log stalls");
   }
 
   private static IncarnationState met(
@@ -267,12 +340,13 @@ public final class Incarnation {
    * @param above a run of this member that another one has met
    */
   void renounce(long incarnation, long above) throws IOException {
+    requireWorkingDisk();
+    long first = next(Math.max(above, state().getRunsList().getLast()));
     change(
         now -> {
           if (now.getIncarnation() != incarnation) {
             return now;
           }
-          long first = next(Math.max(above, now.getRunsList().getLast()));
           return now.toBuilder()
               .setIncarnation(first)
               .clearRuns()
@@ -298,14 +372,16 @@ public final class Incarnation {
                     .build());
   }
 
+  /** Writes a change, and then shows it. It is applied twice, because runs may be met meanwhile. */
   private void change(UnaryOperator<IncarnationState> change) throws IOException {
     writing.lock();
     try {
-      IncarnationState after = change.apply(state);
-      if (file != null && !after.equals(state)) {
+      IncarnationState after = change.apply(state());
+      if (file != null && !after.equals(written)) {
         write(file, after.toByteArray());
       }
-      state = after;
+      written = after;
+      state.updateAndGet(change);
     } finally {
       writing.unlock();
     }

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * <p>Only the word of a voter has an effect on this member. A replica or learner may be left over
  * from before a restore. If it contradicts this member, the two only refuse each other.
  *
- * <p>Thread-safe. A method blocks while it writes the record.
+ * <p>Thread-safe. A method blocks while it writes the record, unless the disk stalls.
  */
 public final class PeerHandshake implements Handshake {
   private static final Logger LOG = LoggerFactory.getLogger(PeerHandshake.class);
@@ -183,6 +183,9 @@ public final class PeerHandshake implements Handshake {
   /** Draws the conclusions from an introduction. Returns false if the member must be refused. */
   private boolean accept(long member, Introduction theirs, VersionSupport support)
       throws IOException {
+    if (!incarnation.isAdmitted()) {
+      incarnation.requireWorkingDisk();
+    }
     LogStanding own = log.standing();
     boolean voter = States.mayBeVoter(member, theirs.getLog(), own);
     boolean same =

@@ -19,8 +19,8 @@
  * </pre>
  *
  * <p>The threads of connections call this package, beside its two tasks. It sees the log through
- * {@link io.metastore.raft.incarnation.LocalLog}, and may use {@code directory}, {@code join},
- * {@code options}, {@code ratis.file} and {@code transport}.
+ * {@link io.metastore.raft.incarnation.LocalLog}, and may use {@code directory}, {@code disk},
+ * {@code join}, {@code options}, {@code ratis.file} and {@code transport}.
  */
 @NullMarked
 package io.metastore.raft.incarnation;

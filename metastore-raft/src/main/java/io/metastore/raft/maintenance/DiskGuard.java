@@ -1,5 +1,6 @@
 package io.metastore.raft.maintenance;
 
+import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.lease.LeaseExpirer;
 import io.metastore.core.task.Chore;
 import io.metastore.core.task.TaskScope;
@@ -8,13 +9,14 @@ import io.metastore.raft.disk.WatchedDisk;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Guard against a disk that is slow, or that neither writes nor fails (ADR 41). With either, this
- * member {@linkplain DiskHandover gives up the leadership} if it can. While a disk stalls, the
- * member is also not ready for clients, and lets no lease expire.
+ * Guard against a disk that is slow, or that neither writes nor fails (ADR 41). A leader with a
+ * slow disk {@linkplain DiskHandover hands over} if it can. While a disk stalls, the member is not
+ * ready for clients, lets no lease expire, and marks its heartbeats.
  *
  * <p>Runs as one task.
  */
@@ -27,6 +29,9 @@ public final class DiskGuard {
    */
   private static final Duration STALL_MIN = Duration.ofSeconds(1);
 
+  /** A leader that has stalled for so many limits has found no successor. */
+  private static final int WARNING_LIMITS = 8;
+
   private final String name;
   private final Duration limit;
   private final GuardedMember parts;
@@ -34,6 +39,10 @@ public final class DiskGuard {
   private final DiskHandover handover;
   private final Set<WatchedDisk> probed = new HashSet<>();
   private long lastLook = System.nanoTime();
+  private long warnedTerm;
+  private long appliedIndex;
+  // Open while the store applies none of the committed entries.
+  private WatchedDisk.@Nullable Call standstill;
 
   /** Creates the guard of a member without starting it. */
   public DiskGuard(
@@ -67,8 +76,11 @@ public final class DiskGuard {
     lastLook = now;
     leaseExpirer.hold(!parts.disks().work());
     parts.disks().log().lookForSlowWrite();
-    if (parts.log().status().isLeader()) {
+    ConsensusStatus status = parts.log().status();
+    watchCommitStage(status);
+    if (status.isLeader()) {
       handover.consider(limit);
+      warnOfStaying(status.term());
     }
     for (WatchedDisk disk : parts.disks().all()) {
       // Most disks never need a probe, so its thread starts with the first one.
@@ -76,6 +88,38 @@ public final class DiskGuard {
         scope.forkRetrying(disk.name() + "-disk-probe", disk::probeLoop);
         probed.add(disk);
       }
+    }
+  }
+
+  /**
+   * Has the store's disk probed while the commit stage stands still. The stage also writes outside
+   * the engine's commits, for example when it changes to a snapshot.
+   */
+  private void watchCommitStage(ConsensusStatus status) {
+    boolean stands =
+        status.appliedIndex() == appliedIndex && appliedIndex < status.committedIndex();
+    appliedIndex = status.appliedIndex();
+    if (stands && standstill == null) {
+      standstill = parts.disks().store().writeMuch();
+    } else if (!stands && standstill != null) {
+      standstill.close();
+      standstill = null;
+    }
+  }
+
+  private void warnOfStaying(long term) {
+    Duration patience = limit.multipliedBy(WARNING_LIMITS);
+    if (term != warnedTerm
+        && parts.disks().all().stream()
+            .anyMatch(disk -> disk.isBlocked() && disk.stalledFor().compareTo(patience) > 0)) {
+      warnedTerm = term;
+      LogLine.warn(LOG)
+          .asEvent()
+          .addKeyValue("name", name)
+          .addKeyValue("term", term)
+          .log(
+              "this leader's disk stalls, but it stays, because too few other voters are up with a"
+                  + " working disk to elect a successor");
     }
   }
 

@@ -8,7 +8,6 @@ import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.disk.HandoverPause;
-import io.metastore.raft.disk.WatchedDisk;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
@@ -22,9 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handover of the leadership from a slow or stalled disk (ADR 41). It has one rule: a quorum must
- * be able to elect the successor without that disk. Each vote is a write to the disk of a log, and
- * an election that fails also stops the reads that this leader still serves.
+ * Planned transfer of the leadership from a slow disk or a damaged store (ADR 41). It has one rule:
+ * a quorum must be able to elect the successor quickly. Each vote is a write to the disk of a log,
+ * and an election that fails also stops the reads that this leader still serves.
+ *
+ * <p>A leader whose disk stalls is replaced by its followers. It uses a transfer only while a voter
+ * runs a release that does not do that.
  *
  * <p>Thread-safe; {@link #consider} belongs to the task of the {@link DiskGuard}.
  */
@@ -37,19 +39,13 @@ public final class DiskHandover {
   /** Pause between the probes, and the time for each if no disk stalls. */
   private static final Duration PROBE_TIME = Duration.ofMillis(100);
 
-  /** During a stall, no more looks than these count against a voter. */
-  private static final int STALL_LOOKS_MAX = 3 * WatchedDisk.LOOKS_IN_LIMIT;
-
-  /** After one write has taken so many times the limit, even a slow successor is better. */
-  private static final int HOPELESS_LIMITS = 8;
-
   /** A store is current if it lacks at most so many committed entries. */
   private static final int LAG_ENTRIES_MAX = 1000;
 
   private final String name;
   private final HandoverMember member;
-  private final Duration voteSyncMax;
-  private final Duration lastResortSyncMax;
+  private final Duration slowProbeMax;
+  private final Duration urgentProbeMax;
 
   // Written by the guard's task.
   private volatile HandoverPause pause;
@@ -59,16 +55,14 @@ public final class DiskHandover {
 
   // Used by the guard's task only.
   private long askAgainNanos;
-  private long warnedTerm;
 
   /** Creates both sides of a member's handovers. */
   public DiskHandover(String name, Duration electionTimeout, HandoverMember member) {
     this.name = name;
     this.member = member;
     // A vote takes two syncs and a round trip, and counts only within an election timeout.
-    voteSyncMax = electionTimeout.dividedBy(3);
-    // Without a margin, for a leader that will never write again.
-    lastResortSyncMax = electionTimeout.dividedBy(2);
+    urgentProbeMax = electionTimeout.dividedBy(2);
+    slowProbeMax = Collections.min(List.of(PROBE_TIME, electionTimeout.dividedBy(3)));
     askAgainNanos = member.nanoTime();
     pause = HandoverPause.none(askAgainNanos);
   }
@@ -81,17 +75,13 @@ public final class DiskHandover {
   void consider(Duration limit) throws InterruptedException {
     HandoverMember.Disks disks = member.disks();
     OptionalInt slowSpan = disks.logLooks().evidence();
-    if (!disks.blockedFor().isZero()) {
-      boolean hopeless = disks.blockedFor().compareTo(limit.multipliedBy(HOPELESS_LIMITS)) > 0;
-      // If only the store stalls, a voter's log need not be faster than this one.
-      int looks =
-          disks.logStalls() && !hopeless ? Math.min(disks.logLooks().inARow(), STALL_LOOKS_MAX) : 0;
-      Duration probeMax = hopeless ? lastResortSyncMax : voteSyncMax;
-      Set<Long> successors = successors(question(looks, looks, true), probeMax, hopeless);
+    if (disks.blocked()) {
+      Set<Long> successors =
+          member.areStallsIgnored()
+              ? successors(question(0, 0, true), urgentProbeMax, /* lagTolerated= */ true)
+              : Set.of();
       if (!successors.isEmpty()) {
         member.transfer(successors, limit);
-      } else if (hopeless) {
-        warnOfStaying();
       }
     } else if (slowSpan.isPresent()
         && !isPaused()
@@ -99,9 +89,8 @@ public final class DiskHandover {
         && member.nanoTime() - askAgainNanos >= 0) {
       askAgainNanos = member.nanoTime() + limit.toNanos();
       int looks = slowSpan.getAsInt();
-      Duration probeMax = Collections.min(List.of(PROBE_TIME, voteSyncMax));
       Set<Long> successors =
-          successors(question(looks, disks.logLooks().among(looks), false), probeMax, false);
+          successors(question(looks, disks.logLooks().among(looks), false), slowProbeMax, false);
       if (!successors.isEmpty()) {
         // Also if the transfer fails, because each attempt holds the writes up.
         pause = pause.next(member.nanoTime());
@@ -113,20 +102,6 @@ public final class DiskHandover {
                 "the disk of the log is much slower than those of the others, handing over the leadership");
         member.transfer(successors, limit);
       }
-    }
-  }
-
-  private void warnOfStaying() {
-    long term = member.status().term();
-    if (term != warnedTerm) {
-      warnedTerm = term;
-      LogLine.warn(LOG)
-          .asEvent()
-          .addKeyValue("name", name)
-          .addKeyValue("term", term)
-          .log(
-              "this leader's disk stalls, but it stays, because too few other voters are up with a"
-                  + " working disk to elect a successor");
     }
   }
 
@@ -142,7 +117,7 @@ public final class DiskHandover {
 
   /** Returns the voters that can be elected in the place of this leader, whose store is damaged. */
   Set<Long> successors() throws InterruptedException {
-    return successors(question(0, 0, true), lastResortSyncMax, false);
+    return successors(question(0, 0, true), urgentProbeMax, false);
   }
 
   /** Returns the best of the voters that can be elected; none if the quorum needs a slower disk. */

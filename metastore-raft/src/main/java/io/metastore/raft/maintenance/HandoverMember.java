@@ -16,9 +16,9 @@ public interface HandoverMember {
   /**
    * State of the member's disks at the last look.
    *
-   * @param blockedFor how long a call that stalls either disk has run; zero if none runs
+   * @param blocked true while a call runs that stalls either disk
    */
-  record Disks(Duration blockedFor, boolean logStalls, SlowLooks logLooks, Path logPath) {}
+  record Disks(boolean blocked, boolean logStalls, SlowLooks logLooks, Path logPath) {}
 
   long nanoTime();
 
@@ -30,6 +30,9 @@ public interface HandoverMember {
   CompletableFuture<Boolean> probe();
 
   ConsensusStatus status();
+
+  /** Returns true if a voter answers whose release does not replace a stalled leader. */
+  boolean areStallsIgnored();
 
   /** Returns the sets of voters in each of which an election needs a majority: two in a change. */
   List<Set<Long>> voters();

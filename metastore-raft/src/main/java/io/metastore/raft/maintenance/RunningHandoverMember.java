@@ -67,7 +67,7 @@ public final class RunningHandoverMember implements HandoverMember {
   @Override
   public Disks disks() {
     WatchedDisk log = parts.disks().log();
-    return new Disks(parts.disks().blockedFor(), log.isStalled(), log.slowLooks(), log.path());
+    return new Disks(parts.disks().isBlocked(), log.isStalled(), log.slowLooks(), log.path());
   }
 
   @Override
@@ -92,6 +92,11 @@ public final class RunningHandoverMember implements HandoverMember {
   @Override
   public ConsensusStatus status() {
     return parts.log().status();
+  }
+
+  @Override
+  public boolean areStallsIgnored() {
+    return parts.ratis().peers().senders().areStallsIgnored();
   }
 
   @Override
@@ -147,13 +152,8 @@ public final class RunningHandoverMember implements HandoverMember {
         .transferLeadership(within, successors::contains, "this member's disk is slow or stalls");
   }
 
-  /** Returns the last term in which this member has begun a handover for a disk; 0 if none. */
-  public long resignedTerm() {
-    return resignedTerm;
-  }
-
-  /** Returns true if the log stalls, and no quorum is known that can elect a leader without it. */
+  /** Returns true if a disk stalls, and no transfer has shown that a successor can be elected. */
   public boolean isIndispensable(long term) {
-    return parts.disks().log().isStalled() && term != resignedTerm;
+    return !parts.disks().work() && term != resignedTerm;
   }
 }

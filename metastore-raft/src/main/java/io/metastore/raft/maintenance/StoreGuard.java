@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -169,7 +170,7 @@ public final class StoreGuard {
       }
       replacement.keepPresentStore();
       StoreRebuild rebuild = StoreRebuild.begin(parts.ratis().division());
-      while (!rebuild.step(source().orElse(null))) {
+      while (!step(rebuild, source().orElse(null))) {
         requireReason();
         TaskScope.pause(STEP_INTERVAL.toNanos());
       }
@@ -184,6 +185,11 @@ public final class StoreGuard {
       failed.accept(e);
       return false;
     }
+  }
+
+  /** The last step writes to the disk, and the requests of other members must not wait for that. */
+  private boolean step(StoreRebuild rebuild, @Nullable PeerAddress leader) throws IOException {
+    return parts.ratis().peers().betweenRequests(() -> rebuild.step(leader));
   }
 
   /** Ends a rebuild after a false alarm, in which all members may be waiting for a copy. */

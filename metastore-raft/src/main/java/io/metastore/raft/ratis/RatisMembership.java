@@ -10,6 +10,7 @@ import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.ratis.peer.RatisIds;
 import io.metastore.raft.ratis.replication.EntrySender;
 import io.metastore.raft.ratis.replication.Heartbeats;
+import io.metastore.raft.ratis.rpc.PeerServer;
 import io.metastore.raft.transport.PeerRoutes;
 import java.io.IOException;
 import java.time.Duration;
@@ -264,6 +265,11 @@ public final class RatisMembership implements ClusterLog {
 
   @Override
   public CompletableFuture<Boolean> transfer(long transferee, Duration timeout) {
+    PeerServer peers = ratis.peers();
+    // This member could not vote. Its followers elect a successor by themselves if they can.
+    if (peers.settings().disks().log().isBlocked() && !peers.senders().areStallsIgnored()) {
+      return CompletableFuture.completedFuture(false);
+    }
     TransferLeadershipRequest request =
         new TransferLeadershipRequest(
             clientId,
@@ -272,7 +278,7 @@ public final class RatisMembership implements ClusterLog {
             calls.incrementAndGet(),
             RatisIds.peer(transferee),
             timeout.toMillis());
-    ScopeTimer timer = ratis.peers().settings().timer();
+    ScopeTimer timer = peers.settings().timer();
     CompletableFuture<RaftClientReply> reply =
         LeaderTransfer.begin(
             ratis.division(),

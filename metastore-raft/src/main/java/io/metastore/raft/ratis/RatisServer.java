@@ -4,7 +4,7 @@ import io.metastore.core.consensus.Backlog;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.directory.DataDirectory;
-import io.metastore.raft.disk.WatchedDisk;
+import io.metastore.raft.disk.MemberDisks;
 import io.metastore.raft.incarnation.Incarnation;
 import io.metastore.raft.incarnation.PeerVersions;
 import io.metastore.raft.incarnation.Removals;
@@ -65,7 +65,7 @@ public final class RatisServer implements AutoCloseable {
   private final RaftPeerId peerId;
   private final RaftGroupId groupId;
   private final LocalPeer localPeer;
-  private final WatchedDisk logDisk;
+  private final MemberDisks disks;
   private final BooleanSupplier electable;
   private final boolean alone;
   private final LocalMember.EarlierRuns earlierRuns;
@@ -77,7 +77,6 @@ public final class RatisServer implements AutoCloseable {
    *
    * @param alone true for the only member of a cluster, which becomes the leader without a delay
    * @param localPeer this member's end of connections to others
-   * @param logDisk watches the writes to the log
    * @param electable false while this member must not lead
    */
   public RatisServer(
@@ -85,7 +84,7 @@ public final class RatisServer implements AutoCloseable {
       DataDirectory directory,
       boolean alone,
       LocalPeer localPeer,
-      WatchedDisk logDisk,
+      MemberDisks disks,
       BooleanSupplier electable) {
     this.options = options;
     this.identity = directory.identity();
@@ -93,7 +92,7 @@ public final class RatisServer implements AutoCloseable {
     this.peerId = RatisIds.peer(identity.memberId());
     this.groupId = RatisIds.group(identity.clusterId());
     this.localPeer = localPeer;
-    this.logDisk = logDisk;
+    this.disks = disks;
     this.electable = electable;
     this.alone = alone;
     this.earlierRuns = LocalMember.EarlierRuns.of(directory);
@@ -116,14 +115,14 @@ public final class RatisServer implements AutoCloseable {
       ScopeTimer timer)
       throws IOException, StartException {
     LogListener listener = stateMachine.listener();
-    LocalMember member = member(address, listener);
+    LocalMember member = member(address, listener, timer);
     RatisThreads.disableProcessHandlers();
     PrivateAccess.resolve();
-    RatisMetrics.receive(groupName(), options.metrics(), logDisk);
+    RatisMetrics.receive(groupName(), options.metrics(), disks.log());
     AtomicFileOutputStream.watch(
         logDirectory,
         new AtomicFileOutputStream.Watch(
-            () -> logDisk.write()::close,
+            () -> disks.log().write()::close,
             (file, cause) -> listener.failed(new IOException("cannot write " + file, cause))));
     List<RaftPeer> founders = new ArrayList<>();
     if (identity.learner()) {
@@ -141,6 +140,7 @@ public final class RatisServer implements AutoCloseable {
                     new PeerSettings(
                         localPeer,
                         member,
+                        disks,
                         electable,
                         options.metrics(),
                         timer,
@@ -178,7 +178,7 @@ public final class RatisServer implements AutoCloseable {
         : applied().await(index);
   }
 
-  private LocalMember member(String address, LogListener listener)
+  private LocalMember member(String address, LogListener listener, ScopeTimer timer)
       throws IOException, StartException {
     Removals removals =
         new Removals() {
@@ -196,7 +196,10 @@ public final class RatisServer implements AutoCloseable {
     return new LocalMember(
         identity,
         Incarnation.open(
-            LogFiles.folder(logDirectory, identity.clusterId()), alone && !hasPeerPort()),
+            LogFiles.folder(logDirectory, identity.clusterId()),
+            alone && !hasPeerPort(),
+            disks.log(),
+            timer),
         earlierRuns,
         LocalMember.Addresses.of(options, address),
         removals,

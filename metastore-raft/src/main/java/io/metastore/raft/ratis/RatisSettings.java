@@ -67,6 +67,8 @@ final class RatisSettings {
     // on one that exceeds either limit. The windows of the write path bound the log's queue.
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, ANY_SIZE);
     RaftServerConfigKeys.Log.setQueueByteLimit(properties, ANY_SIZE);
+    // At a full queue, a thread waits for the disk while it holds the log's lock.
+    RaftServerConfigKeys.Log.setQueueElementLimit(properties, Integer.MAX_VALUE);
     RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(Window.BYTES_MAX));
     // The log is purged by whole segments, even if they have few entries.
     RaftServerConfigKeys.Log.setPurgeGap(properties, 1);

@@ -8,6 +8,7 @@ import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.apply.Flusher;
 import io.metastore.raft.apply.ReplaceableEngine;
+import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
@@ -105,7 +106,12 @@ public final class StoreReplacement {
    * @throws IOException if there is none, or the data directory cannot be written
    */
   public void makeCurrent() throws IOException {
-    installer.makeCurrent(parts.flusher().flushed());
+    WatchedDisk.Call watched = parts.engine().disk().write();
+    try {
+      installer.makeCurrent(parts.flusher().flushed());
+    } finally {
+      watched.close();
+    }
   }
 
   /**

@@ -101,8 +101,8 @@ public final class IncomingConnections {
     }
   }
 
-  /** Called when a member has connected or disconnected. */
-  void changed() {
+  /** Ends the next {@link #awaitChange}. Called when a member has connected or disconnected. */
+  public void changed() {
     changes.release();
   }
 

@@ -321,12 +321,12 @@ final class Connection implements AutoCloseable {
       stage.trace.event(from + "<" + to + " " + request.text() + ": " + answer.text());
     }
     if (answer.accepted() && !request.addressee().isEmpty()) {
-      accepted(request, delivered.termAtArrival());
+      accepted(request, request.termOf(packet), delivered.termAtArrival());
     }
     return request;
   }
 
-  private void accepted(Request request, long termAtArrival) throws IOException {
+  private void accepted(Request request, long ownTerm, long termAtArrival) throws IOException {
     String addressee = stage.name(request.addressee());
     if (!addressee.equals(to)) {
       stage.trace.violation(
@@ -345,7 +345,7 @@ final class Connection implements AutoCloseable {
       receiver.promises().supports(request.nextTerm(), from, request.last());
       stage.elections.preVoted(to, request.nextTerm(), from);
     } else if (request.term() > 0) {
-      receiver.promises().confirms(request.term(), termAtArrival, request.last());
+      receiver.promises().confirms(request.term(), ownTerm, termAtArrival, request.last());
       if (request.hasEntries()) {
         stage.logs.requireSynced(to, request.last());
       }

@@ -19,8 +19,7 @@ record HangPlan(int firstStep, int furtherSteps, boolean slowOthers) {
     if (!dice.chance(SHARE) || founders == 1 || origin == Plan.Origin.TWO_BACKUPS) {
       return NONE;
     }
-    return new HangPlan(
-        (int) dice.between(1, 6), (int) dice.between(1, 4) - 1, dice.chance(0.25));
+    return new HangPlan((int) dice.between(1, 6), (int) dice.between(1, 4) - 1, dice.chance(0.25));
   }
 
   boolean isOn() {

@@ -23,7 +23,9 @@ final class HungDisks {
     DIRECTORY
   }
 
-  /** A slow sync takes this part of the election timeout, so a vote takes a little more than one. */
+  /**
+   * A slow sync takes this part of the election timeout, so a vote takes a little more than one.
+   */
   private static final double SLOW_SYNC = 0.52;
 
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -46,6 +48,10 @@ final class HungDisks {
   /** Makes each sync on the other disks slow. */
   void slowOthers() {
     othersSlow = true;
+  }
+
+  boolean areOthersSlow() {
+    return othersSlow;
   }
 
   void release() {

@@ -1,6 +1,5 @@
 package io.metastore.raft.explorer;
 
-import org.jspecify.annotations.Nullable;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Invariants of the members' logs and of their leaders (Ongaro and Ousterhout, figure 3). It keeps
@@ -209,8 +209,8 @@ final class LogInvariants {
   }
 
   /**
-   * Returns true if some members are a quorum of the last committed configuration, and of each later
-   * one that is on a working disk.
+   * Returns true if some members are a quorum of the last committed configuration, and of each
+   * later one that is on a working disk.
    *
    * @param hung members whose disks hang
    * @param founders number of the voters while no log has a configuration

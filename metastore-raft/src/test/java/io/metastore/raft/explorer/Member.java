@@ -1,10 +1,9 @@
 package io.metastore.raft.explorer;
 
-import io.metastore.raft.HookedProvider;
 import io.metastore.api.AutoCluster;
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.raft.HookedProvider;
 import io.metastore.raft.Node;
-import io.metastore.raft.Nodes;
 import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.DivergenceOptions;
 import io.metastore.raft.options.EngineOptions;

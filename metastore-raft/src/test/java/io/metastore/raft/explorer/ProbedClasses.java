@@ -24,7 +24,8 @@ import org.objectweb.asm.Opcodes;
 final class ProbedClasses extends ClassLoader {
   private static final String HERE = "io.metastore.raft.explorer.";
   private static final List<String> PROBED =
-      List.of("io.metastore.raft.", "org.apache.ratis.server.", "io.metastore.api.file.DurableFiles");
+      List.of(
+          "io.metastore.raft.", "org.apache.ratis.server.", "io.metastore.api.file.DurableFiles");
 
   static {
     registerAsParallelCapable();

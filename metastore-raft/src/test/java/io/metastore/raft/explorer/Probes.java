@@ -1,8 +1,8 @@
 package io.metastore.raft.explorer;
 
-import java.io.FileDescriptor;
 import io.metastore.raft.disk.WatchedDisk;
 import java.io.File;
+import java.io.FileDescriptor;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;

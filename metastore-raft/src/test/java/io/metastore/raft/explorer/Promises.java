@@ -131,9 +131,17 @@ final class Promises {
    * @param last last entry in the request; {@link Position#NONE} if it has none
    */
   void confirms(long leaderTerm, long termAtArrival, Position last) {
+    confirms(leaderTerm, leaderTerm, termAtArrival, last);
+  }
+
+  /**
+   * Does the same for an answer that names the member's term. A member whose disk stalls confirms a
+   * heartbeat without entering its term.
+   */
+  void confirms(long leaderTerm, long ownTerm, long termAtArrival, Position last) {
     guarded.run(
         () -> {
-          term = Math.max(term, leaderTerm);
+          term = Math.max(term, last.equals(Position.NONE) ? ownTerm : leaderTerm);
           if (leaderTerm < termAtArrival) {
             trace.violation(
                 Invariant.NO_OLD_CONFIRMATION,

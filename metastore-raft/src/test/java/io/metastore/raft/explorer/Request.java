@@ -129,6 +129,13 @@ record Request(Packet packet, long term, Position last, String addressee, String
     };
   }
 
+  /** Returns the term of a member that has accepted this request. */
+  long termOf(Packet reply) throws IOException {
+    return kind() == RequestKind.HEARTBEAT
+        ? AppendEntriesReplyProto.parseFrom(reply.body()).getTerm()
+        : term;
+  }
+
   private static Answer granted(RaftRpcReplyProto reply) {
     return new Answer(reply.getSuccess(), reply.getSuccess() ? "granted" : "refused");
   }

@@ -17,6 +17,9 @@ final class WorkingMajority {
   /** Enough for a split vote, a snapshot and the attempts of the client. */
   private static final int ELECTION_TIMEOUTS = 20;
 
+  /** With slow disks, each election and each commit also waits for several syncs. */
+  private static final int SLOW_FACTOR = 6;
+
   private final Stage stage;
   private final Cluster cluster;
   private final Duration timeout;
@@ -30,7 +33,8 @@ final class WorkingMajority {
 
   /** Returns true if a write has committed. Without such a majority, that is not demanded. */
   boolean writes() throws InterruptedException {
-    long limit = NOTICING.plus(stage.scaled(Plan.ELECTION).multipliedBy(ELECTION_TIMEOUTS)).toNanos();
+    int timeouts = ELECTION_TIMEOUTS * (stage.disks.areOthersSlow() ? SLOW_FACTOR : 1);
+    long limit = NOTICING.plus(stage.scaled(Plan.ELECTION).multipliedBy(timeouts)).toNanos();
     long began = System.nanoTime();
     long majoritySince = began;
     stage.slowness.reset();
@@ -40,7 +44,7 @@ final class WorkingMajority {
       long asked = System.nanoTime();
       if (!stage.logs.isEveryQuorum(names(working), stage.disks.members(), stage.plan.founders())) {
         majoritySince = asked;
-        if (asked - began > limit / 2) {
+        if (asked - began > NOTICING.toNanos()) {
           stage.trace.count("hangs without a working majority");
           return false;
         }

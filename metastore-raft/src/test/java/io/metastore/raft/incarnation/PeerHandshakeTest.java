@@ -14,6 +14,8 @@ import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.version.ClusterVersion;
+import io.metastore.raft.disk.Stalls;
+import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.transport.SerialConnection;
 import java.io.IOException;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +42,8 @@ class PeerHandshakeTest {
     final long id;
     final Incarnation incarnation;
     final PeerHandshake handshake;
+    final WatchedDisk disk = new WatchedDisk("log", temp);
+    Executor saver = Runnable::run;
     Optional<ConfirmedEntries> confirmed = Optional.empty();
     VersionRecord version = ClusterVersion.V2.record();
     final LogStanding.Builder log =
@@ -48,7 +53,12 @@ class PeerHandshakeTest {
 
     Run(long id) throws IOException, StartException {
       this.id = id;
-      incarnation = Incarnation.open(Files.createDirectories(file(id).getParent()), false);
+      incarnation =
+          Incarnation.open(
+              Files.createDirectories(file(id).getParent()),
+              false,
+              disk,
+              task -> saver.execute(task));
       incarnation.begin(false, List.of(id));
       handshake =
           new PeerHandshake(
@@ -128,7 +138,7 @@ class PeerHandshakeTest {
 
   @Test
   void manyLaterMembersPushOutOnlyRemovedOnes() throws Exception {
-    Incarnation own = Incarnation.open(temp, true);
+    Incarnation own = Incarnation.open(temp, true, new WatchedDisk("log", temp), Runnable::run);
     for (long member = 1; member <= 200; member++) {
       var state = IncarnationState.newBuilder().setIncarnation(member).addRuns(member).build();
       own.recordRunOf(member, state, id -> id == 2);
@@ -136,6 +146,40 @@ class PeerHandshakeTest {
     assertEquals(1, own.of(1));
     assertEquals(0, own.of(2));
     assertEquals(200, own.of(200));
+  }
+
+  @Test
+  void aDiskThatHangsInTheRecordHoldsUpOneThreadAndNoHandshake() throws Exception {
+    Run stalled = new Run(1);
+    List<Runnable> hung = new ArrayList<>();
+    stalled.saver =
+        write -> {
+          hung.add(write);
+          var unused = Stalls.begin(stalled.disk);
+        };
+    for (int restart = 0; restart < 5; restart++) {
+      Run returning = new Run(2);
+      returning.connect(stalled);
+      stalled.connect(returning);
+      assertEquals(returning.number(), stalled.incarnation.of(2));
+    }
+    assertEquals(1, hung.size());
+
+    hung.getFirst().run();
+    assertEquals(new Run(2).number(), new Run(1).incarnation.of(2));
+  }
+
+  @Test
+  void aStalledMemberRefusesOneWhoseAdmissionWouldRelyOnItsRecord() throws Exception {
+    Run renounced = new Run(2);
+    renounced.incarnation.renounce(renounced.number(), 0);
+    Run stalled = new Run(1);
+    WatchedDisk.Call write = Stalls.begin(stalled.disk);
+    assertThrows(IOException.class, () -> renounced.connect(stalled));
+
+    write.close();
+    renounced.connect(stalled);
+    assertEquals(renounced.number(), new Run(1).incarnation.of(2));
   }
 
   @Test

@@ -27,11 +27,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Decisions about handovers for every mix of voters, judged by Raft's rules. */
+/**
+ * Decisions about handovers for every mix of voters of earlier releases, judged by Raft's rules.
+ */
 final class DiskHandoverTest {
-  /** From this time on, a leader whose one write still runs accepts a slow way out. */
-  private static final long HOPELESS_MILLIS = 8000;
-
   private static final Set<State> LEADERS =
       EnumSet.of(HEALTHY, SLOW, STALLED, DEAD_DISK, STORE_STALLED);
 
@@ -95,10 +94,9 @@ final class DiskHandoverTest {
     State leader = mix.getFirst();
     assertTrue(leader != HEALTHY, trace);
     assertTrue(isMajority(mix, DiskHandoverTest::votesInTime), trace);
-    // Without this exception, a snapshot that the dead disk must send would stop writes for ever.
-    boolean hopeless =
-        (leader == DEAD_DISK || leader == STORE_STALLED) && transfer.atMillis() > HOPELESS_MILLIS;
-    assertTrue(hopeless || isMajority(mix, DiskHandoverTest::commitsInTime), trace);
+    // Without this exception, a snapshot that the stalled disk must send would stop writes for
+    // ever.
+    assertTrue(leader != SLOW || isMajority(mix, DiskHandoverTest::commitsInTime), trace);
     if (leader == SLOW) {
       assertTrue(isMajority(mix, voter -> voter.syncMillis < SLOW.syncMillis), trace);
     }
@@ -118,15 +116,25 @@ final class DiskHandoverTest {
     if (leader == SLOW && mix.contains(HEALTHY) && isMajority(mix, fast.and(v -> v != OLD))) {
       dueMillis = 6000;
     } else if (stalls && mix.contains(HEALTHY) && isMajority(mix, fast)) {
-      dueMillis = 2500;
+      // Noticing the stall, then four questions of at most half an election timeout, and two
+      // pauses.
+      dueMillis = 1250 + 4 * 500 + 2 * 100;
     } else if ((leader == DEAD_DISK || leader == STORE_STALLED)
         && mix.stream().skip(1).anyMatch(DiskHandoverTest::acceptsLeadership)
         && isMajority(mix, DiskHandoverTest::votesInTime)) {
-      // The round of probes that is under way, and one with the longer limit.
-      dueMillis = HOPELESS_MILLIS + 4000;
+      dueMillis = 4000;
     }
     long at = transfers.isEmpty() ? Long.MAX_VALUE : transfers.getFirst().atMillis();
     assertTrue(at <= dueMillis, mix + " " + transfers + " due at " + dueMillis);
+  }
+
+  @Test
+  void aStalledLeaderBeginsNoTransferIfItsFollowersReplaceIt() throws Exception {
+    for (boolean ignored : List.of(true, false)) {
+      VirtualVoters cluster = new VirtualVoters(List.of(DEAD_DISK, HEALTHY, HEALTHY));
+      cluster.stallsIgnored = ignored;
+      assertEquals(ignored ? 1 : 0, cluster.run().size());
+    }
   }
 
   @Test

@@ -67,6 +67,9 @@ final class VirtualVoters {
   final List<State> states;
   List<Set<Long>> voters;
 
+  /** False if all voters replace a stalled leader by themselves. */
+  boolean stallsIgnored = true;
+
   /** Runs after each round of probes. */
   Runnable afterProbes = () -> {};
 
@@ -136,7 +139,7 @@ final class VirtualVoters {
       long running = state == State.STORE_STALLED ? nowMillis : nowMillis % state.syncMillis;
       boolean busy = state == State.SLOW || state.logStalls();
       return new Disks(
-          Duration.ofMillis(running > ELECTION.toMillis() ? running : 0),
+          running > ELECTION.toMillis(),
           state.logStalls() && nowMillis > ELECTION.toMillis(),
           new SlowLooks(busy ? (1L << (nowMillis / LOOK_MILLIS)) - 1 : 0),
           LOG);
@@ -150,6 +153,11 @@ final class VirtualVoters {
     @Override
     public ConsensusStatus status() {
       return new ConsensusStatus(1, id, 0, 1, COMMITTED, COMMITTED, false);
+    }
+
+    @Override
+    public boolean areStallsIgnored() {
+      return stallsIgnored;
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.Nodes;
 import io.metastore.raft.TestTimer;
 import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.disk.MemberDisks;
+import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.raft.incarnation.Incarnation;
 import io.metastore.raft.incarnation.PeerVersions;
 import io.metastore.raft.incarnation.Removals;
@@ -113,6 +115,10 @@ public final class LoneFollower implements AutoCloseable {
   public volatile Runnable election = () -> {};
 
   public volatile boolean electable = true;
+
+  /** Nothing looks at these disks, unless a test does. */
+  public final MemberDisks disks;
+
   public volatile ClusterVersion version = ClusterVersion.OLDEST;
   public final CompletableFuture<String> outdated = new CompletableFuture<>();
   public final CompletableFuture<Long> awaited = new CompletableFuture<>();
@@ -257,6 +263,7 @@ public final class LoneFollower implements AutoCloseable {
       TimeDuration timeoutMax)
       throws Exception {
     this.listen = listen;
+    disks = new MemberDisks(new WatchedDisk("log", folder), new WatchedDisk("store", folder));
     RatisThreads.disableProcessHandlers();
     RaftProperties properties =
         RatisSettings.of(Nodes.options(folder, Nodes.provider("memory"), 1), folder, impatient);
@@ -268,7 +275,9 @@ public final class LoneFollower implements AutoCloseable {
             .setGroup(RaftGroup.valueOf(GROUP, peers(1, 2, 3)))
             .setProperties(properties)
             .setParameters(
-                PeerRpc.parameters(settings(Incarnation.open(folder, admitted)), receivers()))
+                PeerRpc.parameters(
+                    settings(Incarnation.open(folder, admitted, disks.log(), Runnable::run)),
+                    receivers()))
             .setOption(RaftStorage.StartupOption.FORMAT)
             .setStateMachineRegistry(group -> new Hooks())
             .build();
@@ -318,6 +327,7 @@ public final class LoneFollower implements AutoCloseable {
             removals,
             new PeerVersions(() -> version.record(), outdated::complete),
             failure -> {}),
+        disks,
         () -> electable,
         new NodeMetrics() {
           @Override

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -22,7 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Election without a timeout, when the process of the leader has ended (ADR 67).
+ * Election without a timeout, when the process of the leader has ended (ADR 67), or its disk stalls
+ * (ADR 41).
  *
  * <p>Each voter that finds its {@linkplain LeaderFailureDetector leader gone} asks the others for a
  * pre-vote, and stays a follower meanwhile. With a majority it waits one turn for each member that
@@ -33,13 +33,18 @@ import org.slf4j.LoggerFactory;
  *   n3, log 1:9   gone? yes   pre-vote: all grant                     stands         leads
  * </pre>
  *
- * <p>If that elects nobody, the election timeout does. Belongs to the thread of {@link #run}.
+ * <p>If that elects no successor of a dead leader, the election timeout does. A stalled leader goes
+ * on with its heartbeats, so the pre-votes go on as long as the stall lasts. Belongs to the thread
+ * of {@link #run}.
  */
 public final class Failover {
   private static final Logger LOG = LoggerFactory.getLogger(Failover.class);
 
   /** First pause between two pre-votes. The others notice the loss at about the same time. */
   private static final Duration PAUSE_MIN = Duration.ofMillis(2);
+
+  /** Syncs from a member's pre-vote until the others get its request, with a margin. */
+  private static final int SYNCS_IN_TURN = 4;
 
   private final Peers peers;
   private final LeaderFailureDetector detector;
@@ -77,12 +82,13 @@ public final class Failover {
     Backoff pauses = new Backoff(PAUSE_MIN, Duration.ofNanos(turnNanos));
     // Time of the first majority. Turns count from it: a member before this one may notice late.
     OptionalLong supported = OptionalLong.empty();
-    while (System.nanoTime() - end < 0 && detector.absence().equals(Optional.of(absence))) {
+    while ((absence.stalled() || System.nanoTime() - end < 0)
+        && detector.absence().equals(Optional.of(absence))) {
       long begun = System.nanoTime();
-      OptionalInt ahead = preVote(division, absence);
-      if (ahead.isPresent()) {
+      Optional<Duration> wait = poll(division, absence);
+      if (wait.isPresent()) {
         long waited = supported.isPresent() ? begun - supported.getAsLong() : 0;
-        if (waited >= ahead.getAsInt() * turnNanos && stand(division, absence)) {
+        if (waited >= wait.get().toNanos() && stand(division, absence)) {
           return;
         }
         supported = OptionalLong.of(supported.orElse(System.nanoTime()));
@@ -91,16 +97,39 @@ public final class Failover {
     }
   }
 
-  /** Returns the number of members before this one; empty if it would not be elected. */
-  private OptionalInt preVote(RaftServer.Division division, Absence absence)
+  /** Returns the time for the members before this one; empty if it would not be elected. */
+  private Optional<Duration> poll(RaftServer.Division division, Absence absence)
       throws IOException, InterruptedException {
+    // A leader whose store alone stalls can vote, so it is asked too.
     List<RequestVoteRequestProto> asked =
-        Candidacy.preVotes(division, absence.term(), absence.leader());
-    if (asked.isEmpty()
-        || !peers.settings().electable().getAsBoolean()
-        || !detector.isLeaderGone()) {
-      return OptionalInt.empty();
+        Candidacy.preVotes(
+            division, absence.term(), absence.stalled() ? division.getId() : absence.leader());
+    if (asked.isEmpty() || !peers.settings().electable().getAsBoolean()) {
+      return Optional.empty();
     }
+    if (!absence.stalled()) {
+      return detector.isLeaderGone() ? preVote(division, asked, turnNanos) : Optional.empty();
+    }
+    Optional<Duration> log = detector.syncTime(peers.settings().disks().log());
+    Optional<Duration> store = detector.syncTime(peers.settings().disks().store());
+    // A new leader serves no read before it has applied its log.
+    if (log.isEmpty()
+        || store.isEmpty()
+        || division.getInfo().getLastAppliedIndex()
+            < division.getRaftLog().getLastCommittedIndex()) {
+      return Optional.empty();
+    }
+    return preVote(
+        division,
+        asked.stream()
+            .map(one -> one.toBuilder().mergeUnknownFields(StallMark.FIELD).build())
+            .toList(),
+        turnNanos + SYNCS_IN_TURN * log.get().toNanos());
+  }
+
+  private Optional<Duration> preVote(
+      RaftServer.Division division, List<RequestVoteRequestProto> asked, long eachNanos)
+      throws IOException, InterruptedException {
     // Two round trips: each voter tries the leader, too.
     Duration answerMax = peers.settings().heartbeatInterval().multipliedBy(2);
     // A silent member costs a turn, as one that comes before this one does.
@@ -108,8 +137,8 @@ public final class Failover {
         PreVoteTally.of(
             asked.getFirst(), requests.askAll(asked, answerMax, Duration.ofNanos(turnNanos)));
     return Candidacy.isMajority(division, tally.granted())
-        ? OptionalInt.of(tally.ahead())
-        : OptionalInt.empty();
+        ? Optional.of(Duration.ofNanos(tally.ahead() * eachNanos))
+        : Optional.empty();
   }
 
   private boolean stand(RaftServer.Division division, Absence absence) throws IOException {
@@ -121,7 +150,10 @@ public final class Failover {
         .asEvent()
         .addKeyValue("name", peers.settings().member().identity().name())
         .addKeyValue("leader", MemberIds.hex(RatisIds.member(absence.leader())))
-        .log("leader refuses connections, standing for election");
+        .log(
+            absence.stalled()
+                ? "leader's disk stalls, standing for election"
+                : "leader refuses connections, standing for election");
     return true;
   }
 }

@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis.election;
 
+import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.raft.ratis.peer.Peers;
 import io.metastore.raft.ratis.peer.RatisIds;
 import io.metastore.raft.transport.SerialConnection;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.jspecify.annotations.Nullable;
@@ -28,19 +30,42 @@ import org.slf4j.LoggerFactory;
  *   a new connection to the leader is refused            connections that were only reset
  * </pre>
  *
+ * <p>It also records whether the leader says that its disk stalls (ADR 41).
+ *
  * <p>A wrong verdict costs an election at most; no promise of Raft depends on it. Thread-safe.
  */
 public final class LeaderFailureDetector {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderFailureDetector.class);
 
-  /** Leader of a term that has had no connection to this member since a time. */
-  record Absence(RaftPeerId leader, long term, long sinceNanos) {}
+  /**
+   * Leader of a term that has had no connection to this member since a time, or whose disk stalls.
+   */
+  record Absence(RaftPeerId leader, long term, long sinceNanos, boolean stalled) {}
+
+  private static final long NO_TERM = -1;
 
   private final Peers peers;
   private final AtomicReference<@Nullable Absence> absence = new AtomicReference<>();
+  // The term of the last heartbeat, if that had the mark of a stall.
+  private volatile long stalledTerm = NO_TERM;
 
   public LeaderFailureDetector(Peers peers) {
     this.peers = peers;
+  }
+
+  /** Records a heartbeat of the leader. Returns true if it says that the leader's disk stalls. */
+  public boolean heard(AppendEntriesRequestProto heartbeat) {
+    boolean stalls = StallMark.isIn(heartbeat);
+    stalledTerm = stalls ? heartbeat.getLeaderTerm() : NO_TERM;
+    return stalls;
+  }
+
+  /** Returns true if the leader's disk stalls. The leader may be this member. */
+  boolean isLeaderStalled() throws IOException {
+    DivisionInfo info = peers.division().getInfo();
+    return info.isLeader()
+        ? peers.settings().disks().isBlocked()
+        : info.getCurrentTerm() == stalledTerm;
   }
 
   /**
@@ -51,15 +76,32 @@ public final class LeaderFailureDetector {
     DivisionInfo info = peers.division().getInfo();
     long term = info.getCurrentTerm();
     RaftPeerId leader = info.getLeaderId();
+    boolean stalled = term == stalledTerm;
     if (leader == null
         || info.isLeader()
-        || peers.connectedSince().containsKey(RatisIds.member(leader))) {
+        || (!stalled && peers.connectedSince().containsKey(RatisIds.member(leader)))) {
       absence.set(null);
       return Optional.empty();
     }
-    Absence begun = new Absence(leader, term, System.nanoTime());
+    Absence begun = new Absence(leader, term, System.nanoTime(), stalled);
     return Optional.ofNullable(
-        absence.updateAndGet(known -> known != null && known.term() == term ? known : begun));
+        absence.updateAndGet(
+            known ->
+                known != null && known.term() == term && known.stalled() == stalled
+                    ? known
+                    : begun));
+  }
+
+  /**
+   * Returns how long a sync takes on a disk of this member; empty unless a probe has just shown
+   * that it takes less than an election timeout. A vote is two syncs, and a round lasts three
+   * timeouts. Does not wait, but asks for the next probe.
+   */
+  Optional<Duration> syncTime(WatchedDisk disk) throws IOException {
+    long timeoutMillis = peers.division().properties().minRpcTimeoutMs();
+    // The pause between two pre-votes, and the time for their answers.
+    return disk.recentProbe(peers.settings().heartbeatInterval().multipliedBy(3))
+        .filter(took -> took.toMillis() < timeoutMillis);
   }
 
   /** Returns true if the leader is gone now. Blocks for two heartbeat intervals at most. */

@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis.election;
 
+import io.metastore.raft.disk.MemberDisks;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -19,9 +20,11 @@ import org.apache.ratis.server.impl.Candidacy;
  * then confirmed to the old leader, committed, and lost.
  *
  * <p>Requests of the present leader share the lock, so that its heartbeats do not wait for its
- * entries. Every request that can change the term, the vote or the leader holds it alone. Nothing
- * waits for the log's disk under the lock. The member does not become a candidate while the lock is
- * held.
+ * entries. Every request that can change the term, the vote or the leader holds it alone. The
+ * member does not become a candidate while the lock is held.
+ *
+ * <p>Ratis writes a term, a vote and the end of a snapshot's installation under its monitor. So
+ * while a disk stalls, requests that could wait for such a write are refused here (ADR 41).
  *
  * <p>Thread-safe.
  */
@@ -32,16 +35,40 @@ public final class TermLock {
     T run() throws IOException;
   }
 
+  /** Term of a step that ends no candidacy. */
+  public static final long NO_TERM = -1;
+
+  /** Refusal of a request that would wait for a stalled disk. It has changed nothing. */
+  public static final class StalledException extends ServerNotReadyException {
+    private static final long serialVersionUID = 1L;
+
+    StalledException() {
+      super("a disk of this member stalls");
+    }
+  }
+
+  /** Interval at which a waiting request looks for a stall. */
+  private static final Duration STALL_INTERVAL = Duration.ofMillis(20);
+
   private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
   private final Duration waitMax;
+  private final MemberDisks disks;
 
   /**
    * Creates the lock.
    *
    * @param waitMax time after which a request is refused, because its sender has given it up
    */
-  public TermLock(Duration waitMax) {
+  public TermLock(Duration waitMax, MemberDisks disks) {
     this.waitMax = waitMax;
+    this.disks = disks;
+  }
+
+  /** Refuses a request while the log stalls, or while the owner of the lock waits for the store. */
+  void requireNoStall() throws StalledException {
+    if (disks.log().isBlocked() || (disks.store().isBlocked() && lock.isWriteLocked())) {
+      throw new StalledException();
+    }
   }
 
   /** Returns true if no request is being executed. */
@@ -53,6 +80,11 @@ public final class TermLock {
   public <T> T runAppend(RaftServer.Division division, long term, Step<T> step) throws IOException {
     acquire(lock.readLock());
     try {
+      DivisionInfo info = division.getInfo();
+      // Only the requests of the present leader never meet a write of the term.
+      if (term != info.getCurrentTerm() || info.getLeaderId() == null) {
+        requireNoStall();
+      }
       if (changesNoLeader(division, term)) {
         return step.run();
       }
@@ -77,7 +109,23 @@ public final class TermLock {
    */
   public <T> T runExclusive(RaftServer.Division division, long term, Step<T> step)
       throws IOException {
+    requireNoStall();
     acquire(lock.writeLock());
+    return runAndUnlock(division, term, step);
+  }
+
+  /** Does the same for a task of this member, which waits as long as the disk takes. */
+  public <T> T runOwn(RaftServer.Division division, long term, Step<T> step) throws IOException {
+    try {
+      lock.writeLock().lockInterruptibly();
+    } catch (InterruptedException e) {
+      throw interrupted();
+    }
+    return runAndUnlock(division, term, step);
+  }
+
+  private <T> T runAndUnlock(RaftServer.Division division, long term, Step<T> step)
+      throws IOException {
     try {
       if (term >= division.getInfo().getCurrentTerm()) {
         Candidacy.withdraw(division);
@@ -90,12 +138,20 @@ public final class TermLock {
 
   private void acquire(Lock part) throws IOException {
     try {
-      if (!part.tryLock(waitMax.toNanos(), TimeUnit.NANOSECONDS)) {
-        throw new ServerNotReadyException("an earlier request is still being executed");
+      for (long waited = 0; !part.tryLock(STALL_INTERVAL.toNanos(), TimeUnit.NANOSECONDS); ) {
+        requireNoStall();
+        waited += STALL_INTERVAL.toNanos();
+        if (waited >= waitMax.toNanos()) {
+          throw new ServerNotReadyException("an earlier request is still being executed");
+        }
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("this member stops");
+      throw interrupted();
     }
+  }
+
+  private static InterruptedIOException interrupted() {
+    Thread.currentThread().interrupt();
+    return new InterruptedIOException("this member stops");
   }
 }

@@ -2,11 +2,13 @@ package io.metastore.raft.ratis.election;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.metastore.core.message.LastEntry;
+import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.raft.incarnation.Ballot;
 import io.metastore.raft.incarnation.Incarnation;
 import io.metastore.raft.incarnation.Removals;
 import io.metastore.raft.ratis.peer.LastEntries;
 import io.metastore.raft.ratis.peer.LocalMember;
+import io.metastore.raft.ratis.peer.PeerSettings;
 import io.metastore.raft.ratis.peer.RatisIds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,8 +31,11 @@ public final class Votes {
   private final TermLock lock;
   private final LeaderFailureDetector detector;
   private final Ballot ballot;
+  private final WatchedDisk logDisk;
 
-  public Votes(LocalMember member, TermLock lock, LeaderFailureDetector detector) {
+  public Votes(PeerSettings settings, TermLock lock, LeaderFailureDetector detector) {
+    LocalMember member = settings.member();
+    this.logDisk = settings.disks().log();
     this.incarnation = member.incarnation();
     this.removals = member.removals();
     this.lock = lock;
@@ -42,18 +47,20 @@ public final class Votes {
   public byte[] answer(
       RaftServer.Division division, long candidate, RequestVoteRequestProto request)
       throws IOException {
+    // No answer at all, because Ratis' term may be one that the disk has never got.
+    lock.requireNoStall();
     boolean removed = removals.isRemoved(candidate);
     RequestVoteReplyProto.Builder reply =
         (removed ? ConfigurationChanges.refuse(division, request) : decide(division, request))
             .toBuilder()
                 // Ratis would also end a member whose addition a new leader has not got.
                 .setShouldShutdown(removed);
-    if (incarnation.isBelowFloor(LastEntries.from(TermIndex.valueOf(reply.getLastEntry())))) {
-      // A candidate of Ratis ignores the vote of an empty log.
-      LastEntry floor = incarnation.floor();
-      reply.setLastEntry(
-          TermIndexProto.newBuilder().setTerm(floor.getTerm()).setIndex(floor.getIndex()));
-    }
+    // A candidate of Ratis ignores a vote that names the end of an empty log, 0:-1. This member is
+    // admitted, so its vote must count. It names the floor instead, which is 0:0 for a founder.
+    LastEntry own = LastEntries.from(TermIndex.valueOf(reply.getLastEntry()));
+    LastEntry named = incarnation.isBelowFloor(own) ? incarnation.floor() : own;
+    reply.setLastEntry(
+        TermIndexProto.newBuilder().setTerm(named.getTerm()).setIndex(named.getIndex()));
     byte[] vote = reply.build().toByteArray();
     byte[] witness = ballot.witness();
     return ByteBuffer.allocate(vote.length + witness.length).put(vote).put(witness).array();
@@ -82,18 +89,22 @@ public final class Votes {
                 : ConfigurationChanges.vote(division, request));
   }
 
-  /** Ratis refuses while the leader's last message is recent, even if the leader is gone. */
+  /** Ratis refuses while the leader's last message is recent, even if it is gone or stalls. */
   private RequestVoteReplyProto preVote(
       RaftServer.Division division, RequestVoteRequestProto request) throws IOException {
     RequestVoteReplyProto reply = ConfigurationChanges.vote(division, request);
     TermIndex own = TermIndex.valueOf(reply.getLastEntry());
-    if (reply.getServerReply().getSuccess()
-        || own.compareTo(TermIndex.valueOf(request.getCandidateLastEntry())) > 0
-        || !detector.isLeaderGone()) {
+    if (own.compareTo(TermIndex.valueOf(request.getCandidateLastEntry())) > 0) {
       return reply;
     }
+    boolean leaderless = reply.getServerReply().getSuccess();
+    boolean stalled = !leaderless && detector.isLeaderStalled();
+    // A stalled leader still serves reads. It must not be deposed by an election that cannot end.
+    boolean granted =
+        (leaderless || stalled || detector.isLeaderGone())
+            && (!(stalled || StallMark.isIn(request)) || detector.syncTime(logDisk).isPresent());
     return reply.toBuilder()
-        .setServerReply(reply.getServerReply().toBuilder().setSuccess(true))
+        .setServerReply(reply.getServerReply().toBuilder().setSuccess(granted))
         .build();
   }
 

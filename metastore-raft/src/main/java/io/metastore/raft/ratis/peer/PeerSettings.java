@@ -2,6 +2,7 @@ package io.metastore.raft.ratis.peer;
 
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.task.ScopeTimer;
+import io.metastore.raft.disk.MemberDisks;
 import io.metastore.raft.transport.LocalPeer;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.function.BooleanSupplier;
 public record PeerSettings(
     LocalPeer own,
     LocalMember member,
+    MemberDisks disks,
     BooleanSupplier electable,
     NodeMetrics metrics,
     ScopeTimer timer,

@@ -21,13 +21,18 @@ public final class EntrySenders {
   // Set while the member starts.
   private volatile LongPredicate indispensable = term -> false;
 
-  /** Sets the test of whether a leader must stay in a term, because no other can be elected. */
+  /** Sets the test of whether a leader that cannot apply must go on with its heartbeats. */
   public void stayWhile(LongPredicate indispensableInTerm) {
     indispensable = indispensableInTerm;
   }
 
   boolean mustStay(long term) {
     return indispensable.test(term);
+  }
+
+  /** Returns true if a voter answers that does not understand the mark of a stalled disk. */
+  public boolean areStallsIgnored() {
+    return senders.values().stream().anyMatch(sender -> sender.heartbeats().ignoresStalls());
   }
 
   /** Returns the time in which the read leases of earlier terms end. Older members rely on it. */

@@ -4,6 +4,7 @@ import io.metastore.api.host.Backoff;
 import io.metastore.core.task.Signals;
 import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.raft.ratis.election.ConnectivityMonitor;
+import io.metastore.raft.ratis.election.StallMark;
 import io.metastore.raft.ratis.peer.Peers;
 import io.metastore.raft.ratis.peer.RatisIds;
 import io.metastore.raft.transport.Lane;
@@ -22,6 +23,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,8 +57,9 @@ public final class Heartbeats {
    * Heartbeat that the follower has accepted.
    *
    * @param oneWay true if the follower cannot connect to this member
+   * @param ignoresStalls true for a voter of a release up to 0.7.0
    */
-  private record Accepted(long sentNanos, boolean oneWay) {}
+  private record Accepted(long sentNanos, boolean oneWay, boolean ignoresStalls) {}
 
   private final EntrySender sender;
   private final EntrySenders senders;
@@ -138,10 +141,9 @@ public final class Heartbeats {
   }
 
   /**
-   * Returns true if this member was elected and cannot apply the log, because a disk stalls or its
-   * store is being replaced. A transfer of the leadership needs a committed first entry, which may
-   * never come. So the leader falls silent, and the others elect a new one. It does not if they
-   * would need its stalled disk for that.
+   * Returns true if this member was elected and cannot apply the log, and no mark in its heartbeats
+   * replaces it. A transfer of the leadership needs a committed first entry, which may never come.
+   * So the leader falls silent, and the others elect a new one.
    */
   private boolean isStuck() {
     if (peers.settings().electable().getAsBoolean()
@@ -195,7 +197,10 @@ public final class Heartbeats {
     }
     sender.getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
     connectivity.answered(reply);
-    accepted = new Accepted(sentNanos, ConnectivityMonitor.isOneWay(reply));
+    boolean earlierVoter =
+        !StallMark.isIn(reply)
+            && sender.getServer().getRaftConf().getPeer(sender.getFollowerId()) != null;
+    accepted = new Accepted(sentNanos, ConnectivityMonitor.isOneWay(reply), earlierVoter);
     return true;
   }
 
@@ -203,7 +208,7 @@ public final class Heartbeats {
   private void acceptedByReplica(long sentNanos, long commitIndex) {
     boolean returned = accepted == null;
     boolean unused = sender.getFollower().updateCommitIndex(commitIndex);
-    accepted = new Accepted(sentNanos, false);
+    accepted = new Accepted(sentNanos, false, false);
     backoff.reset();
     if (returned) {
       sender.wake();
@@ -254,7 +259,19 @@ public final class Heartbeats {
     return last != null && last.oneWay();
   }
 
+  boolean ignoresStalls() {
+    Accepted last = accepted;
+    return last != null && last.ignoresStalls();
+  }
+
   private byte[] request() throws IOException {
+    AppendEntriesRequestProto request = unmarked();
+    return peers.settings().disks().isBlocked() && !senders.areStallsIgnored()
+        ? request.toBuilder().mergeUnknownFields(StallMark.FIELD).build().toByteArray()
+        : request.toByteArray();
+  }
+
+  private AppendEntriesRequestProto unmarked() throws IOException {
     long now = sender.getRaftLog().getLastCommittedIndex();
     quietBeats = now == committed ? quietBeats + 1 : 0;
     committed = now;
@@ -263,9 +280,9 @@ public final class Heartbeats {
     boolean lists = beats++ % LISTS_EVERY == 0 || quietBeats == 1;
     boolean plain = !lists && match >= now && !sender.hasPendingDataRequests();
     if (plain) {
-      return requests.commit(match + 1).toByteArray();
+      return requests.commit(match + 1);
     }
-    return requests.heartbeat().toByteArray();
+    return requests.heartbeat();
   }
 
   /**

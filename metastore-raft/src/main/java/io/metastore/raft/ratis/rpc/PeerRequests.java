@@ -6,6 +6,7 @@ import io.metastore.raft.incarnation.AdmissionRounds;
 import io.metastore.raft.incarnation.Incarnation;
 import io.metastore.raft.log.ReadIndex;
 import io.metastore.raft.ratis.election.ConnectivityMonitor;
+import io.metastore.raft.ratis.election.StallMark;
 import io.metastore.raft.ratis.election.TermLock;
 import io.metastore.raft.ratis.election.Votes;
 import io.metastore.raft.ratis.peer.LastEntries;
@@ -28,6 +29,7 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Candidacy;
+import org.apache.ratis.server.impl.FollowerLog;
 import org.apache.ratis.server.impl.PrivateAccess;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -38,9 +40,6 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  */
 public final class PeerRequests {
   private static final byte[] DONE = new byte[0];
-
-  /** Term of a request that ends no candidacy. */
-  private static final long NO_TERM = -1;
 
   private final PeerServer peers;
   private final PeerSettings settings;
@@ -78,9 +77,12 @@ public final class PeerRequests {
       gate.check(from, kind);
     }
     return switch (kind) {
-      case APPEND, HEARTBEAT ->
-          append(from, body).thenApply(r -> counted(from, connectivity.marked(r).toByteArray()));
-      case COMMIT -> append(from, body).thenApply(unsent -> DONE);
+      case APPEND -> append(from, kind, body).thenApply(reply -> counted(from, reply));
+      case HEARTBEAT ->
+          append(from, kind, body)
+              .thenApply(
+                  r -> counted(from, r.toBuilder().mergeUnknownFields(StallMark.FIELD).build()));
+      case COMMIT -> append(from, kind, body).thenApply(unsent -> DONE);
       case VOTE -> {
         RequestVoteRequestProto request = RequestVoteRequestProto.parseFrom(body);
         gate.check(from, request.getServerRequest());
@@ -164,7 +166,7 @@ public final class PeerRequests {
     RaftServer.Division division = peers.division();
     return lock.runExclusive(
         division,
-        NO_TERM,
+        TermLock.NO_TERM,
         () -> {
           if (!isEligible(division)) {
             throw new ServerNotReadyException("this member does not have its log on the disk yet");
@@ -190,8 +192,8 @@ public final class PeerRequests {
   }
 
   /** Appends entries, waits until there is room for more, and counts a failure. */
-  private CompletableFuture<AppendEntriesReplyProto> append(Greeting from, byte[] body)
-      throws IOException {
+  private CompletableFuture<AppendEntriesReplyProto> append(
+      Greeting from, RequestKind kind, byte[] body) throws IOException {
     AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(input(body));
     gate.check(from, request.getServerRequest());
     settings.metrics().peerReceived(from.member(), body.length);
@@ -204,6 +206,14 @@ public final class PeerRequests {
           lock.runAppend(division, term, () -> appends.append(division, request))
               .thenCompose(done -> awaitRoom(division, request, body.length, done))
               .thenApply(done -> FollowerAppends.inTerm(division, term, done));
+      if (kind == RequestKind.HEARTBEAT && term == division.getInfo().getCurrentTerm()) {
+        peers.heard(request);
+      }
+    } catch (TermLock.StalledException e) {
+      reply =
+          FollowerLog.confirmWithoutDisk(peers.division(), request)
+              .map(CompletableFuture::completedFuture)
+              .orElseGet(() -> CompletableFuture.failedFuture(e));
     } catch (IOException e) {
       reply = CompletableFuture.failedFuture(e);
     }
@@ -254,7 +264,8 @@ public final class PeerRequests {
         .thenApply(room -> reply);
   }
 
-  private byte[] counted(Greeting to, byte[] answer) {
+  private byte[] counted(Greeting to, AppendEntriesReplyProto reply) {
+    byte[] answer = connectivity.marked(reply).toByteArray();
     settings.metrics().peerSent(to.member(), answer.length);
     return answer;
   }

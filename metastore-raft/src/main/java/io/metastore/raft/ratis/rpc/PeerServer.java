@@ -94,6 +94,7 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
   private final PeerLocator locator;
   private final LocalPeer introduced;
   private final ElectionRequests elections;
+  private final LeaderFailureDetector detector;
   private final Failover failover;
   private final ConnectivityMonitor connectivity;
   private final PeerRequests requests;
@@ -112,7 +113,7 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
     this.receivers = receivers;
     this.reads = new LeaderReads(senders, this::latestTerm);
     LocalMember member = settings.member();
-    this.lock = new TermLock(settings.silenceMax());
+    this.lock = new TermLock(settings.silenceMax(), settings.disks());
     this.localLog = new RatisLocalLog(this, lock);
     this.admission =
         new AdmissionRounds(
@@ -128,8 +129,8 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
                 member.addresses().unanimous()));
     this.locator = new PeerLocator(settings.own(), others.known(), settings.silenceMax());
     this.introduced = settings.own().handshake(locator.announcing(admission.handshake()));
-    LeaderFailureDetector detector = new LeaderFailureDetector(this);
-    Votes votes = new Votes(member, lock, detector);
+    this.detector = new LeaderFailureDetector(this);
+    Votes votes = new Votes(settings, lock, detector);
     this.connectivity = new ConnectivityMonitor(this);
     this.requests = new PeerRequests(this, admission, lock, votes, connectivity);
     String name = RatisIds.peer(settings.own().greeting().member()).toString();
@@ -300,6 +301,19 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
     connections.keepOpen(others::targets, lookInterval());
   }
 
+  /** Records a heartbeat of the leader, and begins to replace a leader whose disk stalls. */
+  void heard(AppendEntriesRequestProto heartbeat) {
+    PeerListener port = listener;
+    if (detector.heard(heartbeat) && port != null) {
+      port.callers().changed();
+    }
+  }
+
+  /** Runs a step that may hold the monitor of Ratis' server while it waits for a disk. */
+  public <T> T betweenRequests(TermLock.Step<T> step) throws IOException {
+    return lock.runOwn(division(), TermLock.NO_TERM, step);
+  }
+
   /** Makes this member introduce itself again to all others. */
   void reconnect() {
     link.disconnect();
@@ -309,6 +323,7 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
   public boolean mayCampaign() {
     try {
       return lock.isFree()
+          && !settings.disks().log().isBlocked()
           && !connectivity.abstains()
           && requests.isEligible(division())
           && (settings.listen().isEmpty() || admission.forks().permitCandidacy());

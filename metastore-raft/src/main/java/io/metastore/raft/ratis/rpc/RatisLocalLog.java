@@ -132,7 +132,7 @@ final class RatisLocalLog implements LocalLog {
       return; // this member stops
     }
     var unused =
-        lock.runExclusive(
+        lock.runOwn(
             division,
             term,
             () -> {

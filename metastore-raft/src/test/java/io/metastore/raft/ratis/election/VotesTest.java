@@ -96,8 +96,8 @@ class VotesTest {
       PeerServer peers = (PeerServer) member.division().getRaftServer().getServerRpc();
       Votes votes =
           new Votes(
-              peers.settings().member(),
-              new TermLock(Nodes.TIMEOUT),
+              peers.settings(),
+              new TermLock(Nodes.TIMEOUT, member.disks),
               new LeaderFailureDetector(peers));
       RequestVoteRequestProto request = candidacy(2, 1).build();
       RequestVoteReplyProto.Builder reply = member.vote(request.toBuilder()).toBuilder();
@@ -107,6 +107,15 @@ class VotesTest {
       byte[] refusal = reply.setShouldShutdown(true).build().toByteArray();
       assertThrows(IOException.class, () -> votes.count(request, refusal));
       assertEquals(Set.of(LoneFollower.SELF), member.removed);
+    }
+  }
+
+  @Test
+  void theVoteOfAFounderWithAnEmptyLogIsOneThatRatisCounts() throws Exception {
+    try (LoneFollower member = new LoneFollower(temp, false, true)) {
+      RequestVoteReplyProto reply = member.vote(withLog(2, 2, 5));
+      assertTrue(reply.getServerReply().getSuccess());
+      assertEquals(TermIndex.valueOf(0, 0), TermIndex.valueOf(reply.getLastEntry()));
     }
   }
 

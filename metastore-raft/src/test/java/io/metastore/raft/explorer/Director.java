@@ -79,7 +79,10 @@ final class Director implements Moment.Listener {
       hangs.count();
       step();
     }
-    hangs.finish();
+    if (stage.plan.hangs().inChange()) {
+      awaitCommit();
+    }
+    hangs.finish(() -> stage.tasks.fork(() -> operator.add(/* learner= */ true)));
     stage.sleep(2 * Plan.ELECTION.toMillis());
     awaitStranding();
   }
@@ -282,9 +285,11 @@ final class Director implements Moment.Listener {
     // A log is purged by whole segments, and each term begins a segment.
     beginTermWithout(member);
     if (after == Fault.PURGE) {
-      cluster.allServing().stream()
-          .filter(run -> !run.name().equals(member.name()))
-          .forEach(this::purge);
+      for (Run run : cluster.allServing()) {
+        if (!run.name().equals(member.name())) {
+          purgeUnlessHung(run);
+        }
+      }
     } else {
       take(Decision.of(after.verb(), member.name(), millis));
     }
@@ -343,6 +348,19 @@ final class Director implements Moment.Listener {
     }
     stage.links.delay(downMillis);
     member.start();
+  }
+
+  /** Waits for a purge only while the member's disk works. */
+  private void purgeUnlessHung(Run run) throws InterruptedException {
+    Semaphore purged = new Semaphore(0);
+    stage.tasks.fork(
+        () -> {
+          purge(run);
+          purged.release();
+        });
+    while (!purged.tryAcquire() && !stage.isOver() && !stage.disks.members().contains(run.name())) {
+      stage.sleep(1);
+    }
   }
 
   private void purge(Run run) {

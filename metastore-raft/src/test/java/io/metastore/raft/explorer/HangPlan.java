@@ -7,9 +7,11 @@ package io.metastore.raft.explorer;
  * @param firstStep number of the step from which on a disk may begin to hang; 0 for never
  * @param furtherSteps number of steps that follow the one in which the first disk hangs
  * @param slowOthers true if all other disks become slow at that moment
+ * @param inChange true if the steps end at that number, and the leader's disk hangs in a change of
+ *     the members
  */
-record HangPlan(int firstStep, int furtherSteps, boolean slowOthers) {
-  static final HangPlan NONE = new HangPlan(0, 0, false);
+record HangPlan(int firstStep, int furtherSteps, boolean slowOthers, boolean inChange) {
+  static final HangPlan NONE = new HangPlan(0, 0, false, false);
 
   private static final double SHARE =
       Double.parseDouble(System.getProperty("metastore.explorer.hangs", "0.25"));
@@ -19,7 +21,11 @@ record HangPlan(int firstStep, int furtherSteps, boolean slowOthers) {
     if (!dice.chance(SHARE) || founders == 1 || origin == Plan.Origin.TWO_BACKUPS) {
       return NONE;
     }
-    return new HangPlan((int) dice.between(1, 6), (int) dice.between(1, 4) - 1, dice.chance(0.25));
+    return new HangPlan(
+        (int) dice.between(1, 6),
+        (int) dice.between(1, 4) - 1,
+        dice.chance(0.25),
+        dice.chance(0.2));
   }
 
   boolean isOn() {

@@ -1,7 +1,11 @@
 package io.metastore.raft.explorer;
 
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses when a disk begins to hang: at a {@link Moment}, or in the middle of a step of the {@link
@@ -20,6 +24,8 @@ final class HangSteps {
   private final HangPlan plan;
   private final AtomicInteger steps = new AtomicInteger();
   private final AtomicInteger stepsSinceHang = new AtomicInteger();
+  // Set while the last hang waits for the next configuration.
+  private final AtomicReference<@Nullable Decision> awaitingChange = new AtomicReference<>();
 
   HangSteps(Stage stage) {
     this.stage = stage;
@@ -28,7 +34,9 @@ final class HangSteps {
 
   /** Returns true if the steps must end, so that the checks meet what the hang has left. */
   boolean isOver() {
-    return !stage.disks.members().isEmpty() && stepsSinceHang.get() >= plan.furtherSteps();
+    return plan.inChange()
+        ? steps.get() >= plan.firstStep()
+        : !stage.disks.members().isEmpty() && stepsSinceHang.get() >= plan.furtherSteps();
   }
 
   /** Called before each step at a random time. */
@@ -40,6 +48,9 @@ final class HangSteps {
   }
 
   void at(Moment moment, String member) {
+    if (moment == Moment.CONFIGURATION) {
+      Optional.ofNullable(awaitingChange.getAndSet(null)).ifPresent(this::begin);
+    }
     consider(member + " " + moment, moment == Moment.CONFIGURATION ? 0.6 : 0.2, member, 1);
   }
 
@@ -51,10 +62,18 @@ final class HangSteps {
   }
 
   /** Lets the leader's disk hang, if none hangs yet. */
-  void finish() throws InterruptedException {
-    if (plan.isOn() && stage.disks.members().isEmpty()) {
-      hang(stage.choices.at("last " + HANG, dice -> choose(dice, leader(), 1)));
+  void finish(Runnable changeMembers) throws InterruptedException {
+    if (!plan.isOn() || !stage.disks.members().isEmpty()) {
+      return;
     }
+    Decision hang = stage.choices.at("last " + HANG, dice -> choose(dice, leader(), 1));
+    if (!hang.equals(Decision.NONE) && plan.inChange()) {
+      awaitingChange.set(hang);
+      changeMembers.run();
+      stage.sleep(10 * Plan.ELECTION.toMillis());
+      hang = Objects.requireNonNullElse(awaitingChange.getAndSet(null), Decision.NONE);
+    }
+    hang(hang);
   }
 
   private String leader() {
@@ -62,7 +81,7 @@ final class HangSteps {
   }
 
   private void consider(String point, double rate, String member, long delayMillisMax) {
-    if (!plan.isOn() || steps.get() < plan.firstStep() || !hasRoom()) {
+    if (!plan.isOn() || plan.inChange() || steps.get() < plan.firstStep() || !hasRoom()) {
       return;
     }
     Decision hang =

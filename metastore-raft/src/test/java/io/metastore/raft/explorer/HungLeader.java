@@ -16,7 +16,8 @@ import java.util.function.Function;
  * outlast three phases:
  *
  * <ol>
- *   <li>So many followers are down, or have hung disks too, that no successor can be elected.
+ *   <li>So many followers are down, or have hung disks too, that no successor can be elected. A
+ *       follower that restarts meanwhile must find the leader again.
  *   <li>The followers that were down return. If a majority now works, it must take a write.
  *   <li>Followers are frozen until the successor's majority needs the hung members.
  * </ol>
@@ -37,14 +38,12 @@ final class HungLeader {
 
   private final Stage stage;
   private final Cluster cluster;
-  private final Dice dice;
   private final Duration timeout;
-  private long lease;
+  private long lease = 1_000_000_000;
 
   HungLeader(Stage stage, Cluster cluster) {
     this.stage = stage;
     this.cluster = cluster;
-    this.dice = new Dice(stage.plan.seed(), "hung leader");
     this.timeout = stage.scaled(Plan.ELECTION.multipliedBy(4));
   }
 
@@ -72,7 +71,7 @@ final class HungLeader {
 
   /** Grants a lease, once no change of the members is under way. */
   private boolean prepare() throws InterruptedException {
-    lease = dice.between(1_000_000, 1_000_000_000);
+    lease++;
     var grant = LeaseGrantRequest.newBuilder().setID(lease).setTTL(3600).build();
     Optional<Run> leader = cluster.leader();
     return stage.requests.get() == 0
@@ -85,6 +84,7 @@ final class HungLeader {
 
   /** Returns what has failed. */
   private Optional<String> attempt() throws InterruptedException {
+    Dice dice = new Dice(stage.plan.seed(), "hung leader");
     Optional<Run> leader = cluster.leader();
     List<Member> followers = followers();
     int majority = (followers.size() + 1) / 2 + 1;
@@ -111,8 +111,27 @@ final class HungLeader {
     if (!serves(leader.get()) || !serves(dice.oneOf(followers).run().orElse(leader.get()))) {
       return Optional.of("no read or renewal, although the leader has had no successor");
     }
+    boolean oneIsSpare = !followers.isEmpty() && followers.size() + idle.size() >= majority;
+    if (oneIsSpare && !findsLeaderAfterRestart(followers.getFirst())) {
+      return Optional.of("a restarted member does not find the leader");
+    }
     stage.trace.count("reads at a leader with a hung disk");
     return new WorkingMajority(stage, cluster).writes() ? relyOnHungMembers() : Optional.empty();
+  }
+
+  private boolean findsLeaderAfterRestart(Member follower) throws InterruptedException {
+    if (follower.take()) {
+      follower.stop();
+      follower.start();
+      follower.release();
+    }
+    for (int i = 0; i < 4 * LASTING; i++) {
+      if (follower.run().flatMap(Run::status).filter(now -> now.leaderId() != 0).isPresent()) {
+        return true;
+      }
+      stage.sleep(Plan.ELECTION.toMillis());
+    }
+    return false;
   }
 
   private Optional<String> relyOnHungMembers() throws InterruptedException {

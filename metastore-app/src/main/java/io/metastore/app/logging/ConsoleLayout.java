@@ -10,6 +10,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.event.KeyValuePair;
 
@@ -25,6 +26,10 @@ final class ConsoleLayout extends LayoutBase<ILoggingEvent> {
 
   /** Line breaks and other control characters with the white space around them. */
   private static final Pattern BREAK = Pattern.compile("\\s*[\\p{Cc}\\p{Zl}\\p{Zp}]+\\s*");
+
+  /** Characters that hide or reorder text. Only a stack trace has tabs and line ends. */
+  private static final Pattern INVISIBLE =
+      Pattern.compile("\\r(?!\\n)|[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}&&[^\\t\\r\\n]]+");
 
   private final boolean traced;
 
@@ -60,7 +65,14 @@ final class ConsoleLayout extends LayoutBase<ILoggingEvent> {
     if (event.getThrowableProxy() != null && cause.isEmpty()) {
       line.append(ThrowableProxyUtil.asString(event.getThrowableProxy()));
     }
-    return line.toString();
+    return INVISIBLE
+        .matcher(line)
+        .replaceAll(found -> Matcher.quoteReplacement(escaped(found.group())));
+  }
+
+  private static String escaped(String text) {
+    String quoted = JsonText.quote(text);
+    return quoted.substring(1, quoted.length() - 1);
   }
 
   private static String oneLine(String message) {
@@ -72,7 +84,7 @@ final class ConsoleLayout extends LayoutBase<ILoggingEvent> {
     boolean plain =
         !value.isEmpty()
             && value.chars().allMatch(c -> c > ' ' && c != '"')
-            && !BREAK.matcher(value).find();
+            && !INVISIBLE.matcher(value).find();
     if (plain) {
       line.append(value);
     } else {

@@ -176,4 +176,18 @@ final class LayoutTest {
     assertTrue(lines().matches(TIME + " WARN  once\n"), lines());
     assertEquals(lines(), second.toString(StandardCharsets.UTF_8));
   }
+
+  @ParameterizedTest
+  @EnumSource(LogFormat.class)
+  void invisibleCharactersAreEscapedInEveryPartOfALine(LogFormat format) {
+    String text = "a\u202e\u2066\u200b\ufeff" + Character.toString(0xe0041) + "b";
+    logger(LogLevel.INFO, format, "io.metastore.x")
+        .atError()
+        .addKeyValue("user", text)
+        .setCause(new IllegalStateException(text + "\033"))
+        .log(text);
+    assertTrue(
+        lines().chars().allMatch(c -> c == '\n' || c == '\t' || (c >= ' ' && c < 127)), lines());
+    assertTrue(lines().contains("a\\u202e\\u2066\\u200b\\ufeff\\udb40\\udc41b"), lines());
+  }
 }

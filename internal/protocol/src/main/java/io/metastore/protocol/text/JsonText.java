@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * JSON documents of one line, written by Jackson. Thread-safe.
  *
  * <p>Control characters, Unicode's line separators and surrogates are escaped. So a document stays
- * one line for every reader, and a lone surrogate survives the conversion to UTF-8.
+ * one line for every reader, and a lone surrogate survives the conversion to UTF-8. So are
+ * invisible characters, some of which reverse the direction of the text after them.
  */
 public final class JsonText {
   private static final JsonFactory FACTORY =
@@ -96,7 +97,8 @@ public final class JsonText {
     @Override
     public @Nullable SerializableString getEscapeSequence(int code) {
       char c = (char) code;
-      return Character.isISOControl(c) || Character.isSurrogate(c) || c == '\u2028' || c == '\u2029'
+      boolean invisible = Character.isISOControl(c) || Character.getType(c) == Character.FORMAT;
+      return invisible || Character.isSurrogate(c) || c == '\u2028' || c == '\u2029'
           ? new SerializedString("\\u" + HexFormat.of().toHexDigits(c))
           : null;
     }

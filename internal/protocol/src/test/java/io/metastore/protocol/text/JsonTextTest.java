@@ -38,4 +38,9 @@ final class JsonTextTest {
               json.writeEndObject();
             }));
   }
+
+  @Test
+  void invisibleCharactersCannotReorderOrHideText() {
+    assertEquals("\"a\\u202e\\u2066\\u200b\\u00ad\"", JsonText.quote("a\u202e\u2066\u200b\u00ad"));
+  }
 }

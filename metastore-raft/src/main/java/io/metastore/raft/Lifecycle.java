@@ -9,6 +9,7 @@ import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.autopilot.Autopilot;
 import io.metastore.raft.lifecycle.CloseSequence;
 import io.metastore.raft.lifecycle.EndReason;
+import io.metastore.raft.lifecycle.LastRun;
 import io.metastore.raft.maintenance.DamageMark;
 import io.metastore.raft.options.RemovedException;
 import io.metastore.raft.options.StartException;
@@ -62,6 +63,8 @@ final class Lifecycle {
 
   // Changes once, before any call fails for that reason.
   private volatile boolean restarts;
+  // Set once, at the end of a successful start.
+  private volatile boolean begun;
 
   /**
    * Opens the scope.
@@ -113,6 +116,8 @@ final class Lifecycle {
         }
       }
       running.run();
+      LastRun.begin(name, directory);
+      begun = true;
       started.complete(true);
     } finally {
       started.complete(false);
@@ -140,6 +145,7 @@ final class Lifecycle {
     closing.plan("scans", clients.readers()::close);
     closing.plan("snapshots", upkeep.peerSnapshots()::close);
     closing.plan("flush", upkeep.flusher()::flushAtClose);
+    closing.plan("end of the run", this::recordEnd);
     // Then follows what the start has opened, the last part first: an unfinished snapshot, the
     // timer, the state machine, the engine and the directory.
   }
@@ -218,6 +224,12 @@ final class Lifecycle {
       LogLine.info(LOG)
           .addKeyValue("name", name)
           .log("stopping before the time left of all leases is recorded, some may end late");
+    }
+  }
+
+  private void recordEnd() {
+    if (begun) {
+      LastRun.end(directory, outcome.isCompletedExceptionally() || closing.hangs());
     }
   }
 

@@ -38,9 +38,9 @@ final class DamagedDataTest {
   private static final String ALL_THERE = "all there";
   private static final String REFUSED = "refused by name";
 
-  /** Files that no start reads. */
+  /** Files on whose content no start depends. */
   private static final Pattern NEVER_READ =
-      Pattern.compile("joined|lock|in_use\\.lock|LOCK|LOG.*|IDENTITY|OPTIONS-.*|.*\\.log");
+      Pattern.compile("joined|last-run|lock|in_use\\.lock|LOCK|LOG.*|IDENTITY|OPTIONS-.*|.*\\.log");
 
   /** Files that only serve to detect damage of others. */
   private static final Pattern CHECKS = Pattern.compile("log-mark|FLUSHED");

@@ -45,7 +45,8 @@ public final class MemberFiles {
       Pattern.compile("snapshots|set-aside|replaced-store|etcd-before-takeover(-\\d+)?");
 
   private static final Pattern OTHERS =
-      Pattern.compile("log|fixtures|token|member|(wrong|damaged)-store|recovery-(code|doubt)");
+      Pattern.compile(
+          "log|last-run|fixtures|token|member|(wrong|damaged)-store|recovery-(code|doubt)");
 
   private MemberFiles() {}
 

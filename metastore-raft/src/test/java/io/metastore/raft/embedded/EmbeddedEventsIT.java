@@ -3,6 +3,7 @@ package io.metastore.raft.embedded;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.metastore.api.storage.StorageException;
@@ -72,6 +73,7 @@ class EmbeddedEventsIT {
       assertEquals(
           List.of("member started", "member stops", "member started"), startsAndStops(troubled));
       assertEquals(List.of("member started"), startsAndStops(calm));
+      assertTrue(events(troubled).toString().contains("the last run ended with a failure"));
       assertFalse(events(troubled).toString().contains("top-secret"));
     }
   }

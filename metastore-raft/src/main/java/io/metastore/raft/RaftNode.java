@@ -353,6 +353,11 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   }
 
   @Override
+  public Map<Path, Instant> peerAuthorities() {
+    return replication.ratis().localPeer().tls().map(PeerTls::authorityExpiries).orElse(Map.of());
+  }
+
+  @Override
   public OwnReport report() {
     return report;
   }

@@ -1,5 +1,6 @@
 package io.metastore.protocol;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -10,13 +11,16 @@ import java.util.stream.Collectors;
  * their texts from here (ADR 100). The table in {@code docs/troubleshooting.md} lists them.
  *
  * @param cause one sentence without a full stop
- * @param remedy whole sentences
+ * @param remedy whole sentences; may be empty
  */
 public record Diagnosis(String cause, String remedy) {
   /** Remedy for a disk that lacks space. */
   public static final String MAKE_ROOM =
       "Free or add space, or delete keys and compact the history (metastore compact,"
           + " --auto-compaction-retention).";
+
+  /** Ending of the purpose of a trusted CA, as in {@code peers-ca}. */
+  public static final String OF_AUTHORITY = "-ca";
 
   private static final String REGAIN_QUORUM =
       "Start the missing members, or repair the network to them. If they run, they may have a"
@@ -25,7 +29,7 @@ public record Diagnosis(String cause, String remedy) {
 
   /** Returns the cause and the remedy in one line. */
   public String text() {
-    return cause + ". " + remedy;
+    return remedy.isEmpty() ? cause : cause + ". " + remedy;
   }
 
   /** Returns the diagnosis of an observer that reaches no majority of the voters. */
@@ -40,8 +44,7 @@ public record Diagnosis(String cause, String remedy) {
   public static Diagnosis noQuorumOrElection(String observer) {
     return new Diagnosis(
         "The cluster has no quorum or is in an election, as " + observer + " sees it",
-        "Reads, writes and logins fail. The member's log names those that do not answer. "
-            + REGAIN_QUORUM);
+        "Reads and writes fail. The member's log names those that do not answer. " + REGAIN_QUORUM);
   }
 
   /** Returns the diagnosis of a cluster whose majority answers, but has no leader. */
@@ -128,8 +131,28 @@ public record Diagnosis(String cause, String remedy) {
    * @param purpose for example "clients" or "peers"
    */
   public static Diagnosis expiredCertificate(String owner, String purpose, String file) {
+    return expiry(owner, purpose, file, Duration.ofSeconds(-1));
+  }
+
+  /**
+   * Returns the diagnosis of a certificate or a trusted CA that expires soon, or has expired.
+   *
+   * @param purpose as above, with {@link #OF_AUTHORITY} for a CA
+   */
+  public static Diagnosis expiry(String owner, String purpose, String file, Duration left) {
+    String when = left.toDays() < 2 ? "under two" : String.valueOf(left.toDays());
+    String state = left.isNegative() ? "has expired" : "expires in " + when + " days";
+    if (purpose.endsWith(OF_AUTHORITY)) {
+      return new Diagnosis(
+          "A CA that %s trusts for %s %s"
+              .formatted(owner, purpose.replace(OF_AUTHORITY, ""), state),
+          "Certificates from an expired CA are refused. Add a new CA to "
+              + file
+              + " on all members, and give it to the clients. Then renew the certificates, and"
+              + " remove the old CA.");
+    }
     return new Diagnosis(
-        "The certificate of %s for %s has expired".formatted(owner, purpose),
+        "The certificate of %s for %s %s".formatted(owner, purpose, state),
         "Replace " + file + ". It is read without a restart.");
   }
 

@@ -1,5 +1,6 @@
 package io.metastore.app.metrics;
 
+import io.metastore.protocol.Diagnosis;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ public final class CertificateGauge {
     new Instruments(registry)
         .polledGauges(
             "metastore_tls_certificate_expiry_seconds",
-            "Seconds until a certificate of this server expires.",
+            "Seconds until a certificate of this server, or a CA that it trusts, expires.",
             this::report,
             "for",
             "file");
@@ -29,9 +30,14 @@ public final class CertificateGauge {
    *
    * @param purpose who is at the other end: {@code clients} or {@code peers}
    * @param expiries returns the end of the validity of each certificate, by file
+   * @param authorities returns the same for the trusted CAs
    */
-  public void add(String purpose, Supplier<Map<Path, Instant>> expiries) {
+  public void add(
+      String purpose,
+      Supplier<Map<Path, Instant>> expiries,
+      Supplier<Map<Path, Instant>> authorities) {
     certificates.put(purpose, expiries);
+    certificates.put(purpose + Diagnosis.OF_AUTHORITY, authorities);
   }
 
   private void report(GaugeWithCallback.Callback out) {

@@ -77,7 +77,7 @@ public final class EmbeddedFrontEnd implements FrontEndProvider {
     }
     try {
       TlsCredentials credentials = TlsCredentials.openForServer("clients", port.tls().get());
-      gauge.add("clients", credentials::expiries);
+      gauge.add("clients", credentials::expiries, credentials::authorityExpiries);
       return new PortAddresses(
           setting,
           List.of(new ListenAddress(port.address(), true)),

@@ -70,7 +70,7 @@ final class MemberMonitor implements NodeMonitor {
 
   private PrometheusRegistry addGauges(Node node, long quotaBytes) {
     receiver.quota(quotaBytes, () -> node.storageSizes().totalBytes());
-    certificates.add("peers", node::peerCertificates);
+    certificates.add("peers", node::peerCertificates, node::peerAuthorities);
     NodeGauges.register(registry, node);
     return registry;
   }

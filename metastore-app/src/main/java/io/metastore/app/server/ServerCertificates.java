@@ -55,7 +55,7 @@ final class ServerCertificates {
     }
     try {
       TlsCredentials credentials = TlsCredentials.openForServer(PURPOSE, options);
-      gauge.add(PURPOSE, credentials::expiries);
+      gauge.add(PURPOSE, credentials::expiries, credentials::authorityExpiries);
       return Optional.of(new PortSecurity(credentials, security.identifiesUsers()));
     } catch (TlsException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);

@@ -47,6 +47,11 @@ public final class PeerTls implements AutoCloseable {
     return credentials.expiries();
   }
 
+  /** Returns the end of the validity of the trusted authority that matters next, by its file. */
+  public Map<Path, Instant> authorityExpiries() {
+    return credentials.authorityExpiries();
+  }
+
   /**
    * Secures a connection.
    *

@@ -46,6 +46,7 @@ public final class TlsCredentials implements AutoCloseable {
   private FileContents last;
   private @Nullable GivenKeys given;
   private Instant nextWarning = Instant.MIN;
+  private boolean serves;
 
   private TlsCredentials(
       String purpose,
@@ -89,6 +90,7 @@ public final class TlsCredentials implements AutoCloseable {
   public static TlsCredentials openForServer(String purpose, TlsOptions options)
       throws TlsException {
     TlsCredentials opened = load(purpose, options, InstantSource.system());
+    opened.serves = true;
     opened.warnOfFlaws(new Flaws());
     return opened.followed();
   }
@@ -240,24 +242,31 @@ public final class TlsCredentials implements AutoCloseable {
     if (now.isBefore(nextWarning)) {
       return;
     }
-    material
-        .nextExpiry()
-        .filter(next -> next.getValue().minus(WARNING_TIME).isBefore(now))
-        .ifPresent(
-            next -> {
-              Instant tomorrow = now.plus(Duration.ofDays(1));
-              boolean expired = next.getValue().isBefore(now);
-              nextWarning =
-                  expired || tomorrow.isBefore(next.getValue()) ? tomorrow : next.getValue();
-              LogLine.warn(LOG)
-                  .addKeyValue("for", purpose)
-                  .addKeyValue("file", next.getKey())
-                  .addKeyValue("expiry", next.getValue())
-                  .log(
-                      expired
-                          ? Diagnosis.expiredCertificate("this process", purpose, "the file").text()
-                          : "certificate expires soon, replace the file");
-            });
+    nextWarning = now.plus(Duration.ofDays(1));
+    material.expiries().forEach((file, end) -> warnOfExpiry(purpose, file, end, now));
+    if (serves) {
+      // A client often trusts the many authorities of its system, and uses one of them.
+      String trusted = purpose + Diagnosis.OF_AUTHORITY;
+      material.authorityExpiries().forEach((file, end) -> warnOfExpiry(trusted, file, end, now));
+    }
+  }
+
+  private void warnOfExpiry(String use, Path file, Instant end, Instant now) {
+    Duration left = Duration.between(now, end);
+    if (left.compareTo(WARNING_TIME) >= 0) {
+      return;
+    }
+    if (!left.isNegative() && end.isBefore(nextWarning)) {
+      nextWarning = end;
+    }
+    LogLine.warn(LOG)
+        .addKeyValue("for", purpose)
+        .addKeyValue("file", file)
+        .addKeyValue("expiry", end)
+        .log(
+            use.equals(purpose) && !left.isNegative()
+                ? "certificate expires soon, replace the file"
+                : Diagnosis.expiry("this process", use, "the file", left).text());
   }
 
   /** Returns the factory of new connections. To be asked for each connection. */
@@ -298,6 +307,11 @@ public final class TlsCredentials implements AutoCloseable {
   /** Returns the end of the validity of each certificate of this process, by file. */
   public Map<Path, Instant> expiries() {
     return material.expiries();
+  }
+
+  /** Returns the end of the validity of the trusted authority that matters next, by its file. */
+  public Map<Path, Instant> authorityExpiries() {
+    return material.authorityExpiries();
   }
 
   /** Stops reading the files. Connections are not affected. */

@@ -8,9 +8,9 @@ import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.KeyManager;
@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
  * @param context factory of connections
  * @param check check of the certificate of the other side
  * @param expiries end of the validity of each certificate of this process, by file
+ * @param authorityExpiries end of the validity of the trusted authority that matters next, by file
  * @param trustChange time at which a trusted authority expires, so that the files must be read anew
  * @param flaws what is wrong with the files although they can be used
  */
@@ -34,6 +35,7 @@ record TlsMaterial(
     SSLContext context,
     PeerCheck check,
     Map<Path, Instant> expiries,
+    Map<Path, Instant> authorityExpiries,
     Instant trustChange,
     Flaws flaws) {
   /**
@@ -56,6 +58,7 @@ record TlsMaterial(
     }
     Flaws flaws = new Flaws();
     OwnKeys keys = OwnKeys.none();
+    List<X509Certificate> own = new ArrayList<>();
     if (options.identity().isPresent()) {
       OwnCertificate server = OwnCertificate.read(options.identity().get(), contents, now, flaws);
       OwnCertificate client = server;
@@ -64,6 +67,8 @@ record TlsMaterial(
       }
       expiries.put(client.file(), client.expiry());
       expiries.put(server.file(), server.expiry());
+      own.addAll(server.chain());
+      own.addAll(client.chain());
       keys = OwnKeys.of(server, client);
       X509Certificate shown = server.chain().getFirst();
       // The names of an adapted certificate are unknown.
@@ -76,8 +81,12 @@ record TlsMaterial(
     }
     TrustOptions trust = options.trust();
     List<X509Certificate> authorities = List.of();
+    Map<Path, Instant> authorityExpiries = Map.of();
     if (trust.authorities().isPresent()) {
-      authorities = authorities(trust.authorities().get(), contents, now, flaws);
+      Path file = trust.authorities().get();
+      List<X509Certificate> listed = Certificates.readAuthorities(file, contents, flaws);
+      authorities = unexpired(file, listed, now, flaws);
+      authorityExpiries = AuthorityExpiry.of(file, listed, own, now);
     }
     List<X509CRL> revocations = List.of();
     if (trust.revocations().isPresent()) {
@@ -92,6 +101,7 @@ record TlsMaterial(
           new ConfinedContext(context(keys, check)),
           check,
           expiries,
+          authorityExpiries,
           Certificates.earliestExpiry(authorities),
           flaws);
     } catch (GeneralSecurityException | IOException e) {
@@ -107,10 +117,10 @@ record TlsMaterial(
   }
 
   /** Returns the authorities in a file that have not expired. */
-  private static List<X509Certificate> authorities(
-      Path file, FileContents contents, Instant now, Flaws flaws) throws TlsException {
+  private static List<X509Certificate> unexpired(
+      Path file, List<X509Certificate> listed, Instant now, Flaws flaws) throws TlsException {
     List<X509Certificate> valid =
-        Certificates.readAuthorities(file, contents, flaws).stream()
+        listed.stream()
             .filter(authority -> authority.getNotAfter().toInstant().isAfter(now))
             .toList();
     if (valid.isEmpty()) {
@@ -147,10 +157,5 @@ record TlsMaterial(
       }
     }
     throw new GeneralSecurityException("no check of certificates");
-  }
-
-  /** Returns the first certificate of this process to expire, with the time. */
-  Optional<Map.Entry<Path, Instant>> nextExpiry() {
-    return expiries.entrySet().stream().min(Map.Entry.comparingByValue());
   }
 }

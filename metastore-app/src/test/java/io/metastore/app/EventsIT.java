@@ -84,15 +84,15 @@ final class EventsIT {
       post(first, "/v3/auth/user/grant", "{'user': 'root', 'role': 'root'}");
       post(first, "/v3/auth/enable", "{}");
       for (String name : cluster.names()) {
-        awaitEvent(first, name + " +info +member started");
-        awaitEvent(first, name + " +info +leader elected  leader=n1\n");
+        awaitEvent(first, name + " +info +" + name + " has started");
+        awaitEvent(first, name + " +info +n1 was elected leader.\n");
       }
-      awaitEvent(first, "n2 +info +leadership .*  to=n1  because=a move was requested");
-      awaitEvent(first, "members changed  change=ADD .* peer-urls=http://127.0.0.1:");
+      awaitEvent(first, "n2 +info +n2 has .* to n1, because a move was requested");
+      awaitEvent(first, "A member with the peer URL http://127.0.0.1:\\d+ was added");
 
       cluster.process("n2").kill();
       cluster.process("n3").kill();
-      awaitEvent(first, "n1 .* leader lost");
+      awaitEvent(first, "n1 is no longer the leader|n1 has lost its leader");
       awaitEvent(first, "n1 +warning +The cluster has no quorum");
       Command events = run(first, "events", "--user=" + ANN, "--json", "--limit=1");
       assertEquals(0, events.exitCode());
@@ -127,15 +127,15 @@ final class EventsIT {
             folder, "--log-level=error", "--snapshot-dir=" + target, "--snapshot-schedule=1s")) {
       change(server, "put top-secret top-secret");
       Files.move(target, folder.resolve("away"));
-      awaitEvent(server, "warning +no snapshot saved .*" + Pattern.quote("a\\x1b[2J\\nb"));
+      awaitEvent(server, "warning +No snapshot saved .*" + Pattern.quote("a\\x1b[2J\\nb"));
       post(server, "/v3/maintenance/alarm", "{'action': 'ACTIVATE', 'alarm': 'NOSPACE'}");
-      awaitEvent(server, "warning +an alarm refuses writes.* alarm=NOSPACE");
+      awaitEvent(server, "warning +The alarm NOSPACE .* refuses writes");
       change(server, "alarm disarm");
-      awaitEvent(server, "info +alarm disarmed  alarm=NOSPACE");
+      awaitEvent(server, "info +The alarm NOSPACE .* has ended");
 
       for (String flag : List.of("--json", "--since=1h ago")) {
         String output = run(server, "events", flag).output();
-        assertHas(output, "member started");
+        assertHas(output, "has started.");
         assertFalse(output.contains("\033") || output.contains("top-secret"), output);
       }
       assertEquals("", run(server, "events", "--since=2999-01-01").output());
@@ -150,6 +150,24 @@ final class EventsIT {
       List<String> info = server.errors().lines().filter(line -> line.contains(" INFO ")).toList();
       assertTrue(info.size() <= 10, server.errors());
       assertFalse(info.stream().anyMatch(line -> line.contains("heap-mib")), server.errors());
+    }
+  }
+
+  @Test
+  void aStartSaysHowTheLastRunEnded() throws Exception {
+    try (ServerProcess first = ServerProcess.start(folder)) {
+      assertFalse(run(first, "events").output().contains("last run"));
+      first.terminate();
+      assertEquals(0, first.exitCode());
+    }
+    try (ServerProcess second = ServerProcess.start(folder)) {
+      assertHas(run(second, "events").output(), "The last run ended with an orderly stop.");
+      second.kill();
+    }
+    try (ServerProcess third = ServerProcess.start(folder)) {
+      String events = run(third, "events").output();
+      assertHas(events, "warning   The last run ended abruptly");
+      assertFalse(events.contains("orderly") || events.contains("="), events);
     }
   }
 }

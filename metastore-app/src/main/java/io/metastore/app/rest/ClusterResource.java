@@ -8,7 +8,12 @@ import io.metastore.core.message.OverviewRequest;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.protocol.text.JsonText;
 import io.metastore.tools.health.ClusterFindings;
+import io.metastore.tools.health.ClusterState;
+import io.metastore.tools.health.Finding;
+import io.metastore.tools.health.MemberState;
 import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
 
 /** Resource {@code /cluster}: the state of each member, and the problems that follow from it. */
 final class ClusterResource {
@@ -23,61 +28,52 @@ final class ClusterResource {
         cluster -> ResponseJson.object(json -> write(json, cluster)));
   }
 
-  private static void write(JsonGenerator json, ClusterReport cluster) throws IOException {
-    ClusterFindings findings = new ClusterFindings(cluster);
-    json.writeStringField("reporter", ResponseJson.id(cluster.getReporter()));
-    json.writeStringField("health", health(findings));
+  private static void write(JsonGenerator json, ClusterReport report) throws IOException {
+    ClusterState cluster = ClusterState.of(report);
+    ClusterFindings findings = new ClusterFindings(cluster, false, List.of());
+    json.writeStringField("reporter", ResponseJson.id(cluster.reporter()));
+    json.writeStringField("health", findings.level().name().toLowerCase(Locale.ROOT));
     ResponseJson.objects(
         json,
         "problems",
         findings.all(),
         (out, problem) -> {
-          out.writeStringField("severity", problem.critical() ? "critical" : "warning");
+          out.writeStringField("severity", problem.isCritical() ? "critical" : "warning");
           texts(out, problem);
         });
     ResponseJson.objects(json, "notes", findings.notes(), ClusterResource::texts);
     ResponseJson.objects(
         json,
         "alarms",
-        cluster.getAlarmsList(),
+        cluster.alarms(),
         (out, alarm) -> {
           out.writeStringField("id", ResponseJson.id(alarm.getMemberID()));
           out.writeStringField("type", alarm.getAlarm().name());
         });
     ResponseJson.objects(
-        json, "members", cluster.getMembersList(), (out, entry) -> member(out, entry, findings));
+        json, "members", cluster.members(), (out, member) -> member(out, member, findings));
   }
 
-  /** Returns the level that {@code metastore status} shows for the same findings. */
-  private static String health(ClusterFindings findings) {
-    if (findings.isCritical()) {
-      return "critical";
-    }
-    return findings.all().stream().allMatch(ClusterFindings.Finding::precaution)
-        ? "healthy"
-        : "degraded";
+  private static void texts(JsonGenerator json, Finding finding) throws IOException {
+    json.writeStringField("summary", finding.diagnosis().cause());
+    json.writeStringField("remedy", finding.diagnosis().remedy());
   }
 
-  private static void texts(JsonGenerator json, ClusterFindings.Finding finding)
+  private static void member(JsonGenerator json, MemberState member, ClusterFindings findings)
       throws IOException {
-    json.writeStringField("summary", finding.summary());
-    json.writeStringField("remedy", finding.remedy());
-  }
-
-  private static void member(
-      JsonGenerator json, ClusterReport.Entry entry, ClusterFindings findings) throws IOException {
-    json.writeStringField("id", ResponseJson.id(entry.getMember().getID()));
-    json.writeStringField("name", entry.getMember().getName());
-    JsonText.writeStrings(json, "client_urls", entry.getMember().getClientURLsList());
-    json.writeStringField("role", findings.role(entry));
-    json.writeStringField("health", findings.health(entry));
-    if (!entry.hasReport()) {
+    json.writeStringField("id", ResponseJson.id(member.member().getID()));
+    json.writeStringField("name", member.member().getName());
+    JsonText.writeStrings(json, "client_urls", member.member().getClientURLsList());
+    json.writeStringField("role", findings.role(member));
+    json.writeStringField("health", findings.health(member));
+    JsonText.writeStrings(json, "findings", findings.labels(member));
+    if (!member.entry().hasReport()) {
       return;
     }
-    MemberReport report = entry.getReport();
+    MemberReport report = member.report();
     StatusResponse status = report.getStatus();
     json.writeStringField("version", report.getVersion());
-    json.writeNumberField("lag", findings.lag(entry));
+    json.writeNumberField("lag", member.lag());
     json.writeNumberField("revision", status.getHeader().getRevision());
     json.writeNumberField("store_bytes", status.getDbSize());
     ResponseJson.objects(

@@ -41,6 +41,7 @@ final class EventResource {
     json.writeStringField("time", event.time().toString());
     json.writeStringField("member", event.member());
     json.writeStringField("severity", event.severity());
+    json.writeStringField("description", event.description());
     json.writeStringField("reason", event.reason());
     json.writeObjectFieldStart("details");
     for (Map.Entry<String, String> detail : event.details().entrySet()) {

@@ -19,6 +19,7 @@ import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.Node;
 import io.metastore.raft.StoreStatistics;
 import io.metastore.tools.health.ClusterFindings;
+import io.metastore.tools.health.ClusterState;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -136,10 +137,13 @@ record NodeOverview(Node node) implements OverviewSource {
                     LOG.debug("the releases of the members are unknown", failure);
                     return;
                   }
-                  new ClusterFindings(report)
+                  new ClusterFindings(ClusterState.of(report), false, List.of())
                       .mixedVersions()
                       .ifPresent(
-                          mixed -> LogLine.info(LOG).addKeyValue("name", name).log(mixed.text()));
+                          mixed ->
+                              LogLine.info(LOG)
+                                  .addKeyValue("name", name)
+                                  .log(mixed.diagnosis().text()));
                 });
   }
 

@@ -172,7 +172,7 @@ abstract class ClientCommand implements Callable<Integer> {
   }
 
   /** Returns the verdict on the cluster, within {@link #connected}. */
-  final ClusterHealth health() throws IOException {
+  final ClusterHealth health() throws IOException, InterruptedException {
     return Objects.requireNonNull(survey).run();
   }
 

@@ -11,5 +11,5 @@ abstract class ConnectedCommand extends ClientCommand {
   }
 
   /** Does the work, and returns the exit code. */
-  abstract int run(Metastore store) throws IOException;
+  abstract int run(Metastore store) throws IOException, InterruptedException;
 }

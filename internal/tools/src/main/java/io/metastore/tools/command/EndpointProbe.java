@@ -15,6 +15,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -23,15 +24,28 @@ import org.jspecify.annotations.Nullable;
  * What one client URL says by itself. A member without a leader says so before it asks for a token,
  * in etcd too. So a probe shows a lost quorum although no login works then.
  *
- * @param leaderless true if a server has answered that it has no leader
+ * @param refusal null unless a server has refused the call
  * @param members null unless the server has listed them
- * @param unreachable null unless the connection has failed
+ * @param failure null unless the connection has failed
  */
 record EndpointProbe(
     URI url,
-    boolean leaderless,
+    @Nullable ErrorCode refusal,
     @Nullable MemberListResponse members,
-    @Nullable Diagnosis unreachable) {
+    @Nullable Diagnosis failure) {
+
+  boolean leaderless() {
+    return refusal == ErrorCode.NO_LEADER;
+  }
+
+  boolean learner() {
+    return refusal == ErrorCode.NOT_SUPPORTED_FOR_LEARNER;
+  }
+
+  Optional<Diagnosis> trouble() {
+    return Optional.ofNullable(
+        leaderless() ? Diagnosis.noQuorumOrElection(url.toString()) : failure);
+  }
 
   /** Probes all URLs at once. Only the options' own endpoints get the user's password. */
   static List<EndpointProbe> of(List<URI> urls, ConnectOptions options)
@@ -57,12 +71,12 @@ record EndpointProbe(
       MemberListResponse members =
           member.call(
               Call.MEMBERS, MemberListRequest.getDefaultInstance(), options.requestTimeout());
-      return new EndpointProbe(url, false, members, null);
+      return new EndpointProbe(url, null, members, null);
     } catch (StatusRuntimeException e) {
       ErrorCode code = ErrorCode.ofText(String.valueOf(e.getStatus().getDescription()));
       return code == ErrorCode.OTHER
-          ? new EndpointProbe(url, false, null, CommandClient.diagnose(url, e.getStatus()))
-          : new EndpointProbe(url, code == ErrorCode.NO_LEADER, null, null);
+          ? new EndpointProbe(url, null, null, CommandClient.diagnose(url, e.getStatus()))
+          : new EndpointProbe(url, code, null, null);
     }
   }
 }

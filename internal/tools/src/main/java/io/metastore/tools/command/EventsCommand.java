@@ -91,18 +91,17 @@ final class EventsCommand extends ClientCommand {
         .with("time", event.time())
         .with("member", event.member())
         .with("severity", event.severity())
+        .with("description", event.description())
         .with("reason", event.reason())
         .with("details", event.details());
   }
 
   private static OutputRow row(ClusterEvents.Event event, DateTimeFormatter local) {
-    StringBuilder text = new StringBuilder(event.reason());
-    event.details().forEach((key, value) -> text.append("  " + key + "=" + value));
     return new OutputRow()
         .with("time", local.format(event.time()))
         .with("member", event.member())
         .with("severity", event.severity())
-        .with("reason", text.toString())
+        .with("reason", event.description())
         .styled(
             switch (event.severity()) {
               case "critical" -> TextStyle.RED;

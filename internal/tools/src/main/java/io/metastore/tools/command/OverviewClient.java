@@ -5,6 +5,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.client.RemoteMember;
 import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.OverviewRequest;
@@ -22,7 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,27 +64,18 @@ final class OverviewClient implements AutoCloseable {
   }
 
   /**
-   * Returns the same without a login, which needs a quorum.
+   * Returns the report of one endpoint without a login, which needs a quorum and a voter.
    *
-   * @param endpoints those that have just answered
-   * @param refusing gets each endpoint that refuses the password, which it may not have learnt yet
-   * @return empty if none reports. etcd and earlier releases never do
+   * @throws MetastoreException if there is none, as from etcd and earlier releases
    */
-  Optional<ClusterReport> clusterByPassword(List<URI> endpoints, Consumer<URI> refusing)
-      throws IOException {
+  ClusterReport clusterByPassword(URI endpoint) throws IOException {
     Duration timeout = options.requestTimeout().plus(SILENCE);
-    for (URI endpoint : endpoints) {
-      try (RemoteMember asked = RemoteMember.open(endpoint, options)) {
-        asked.sendPassword();
-        return Optional.of(
-            asked.call(ToolCalls.CLUSTER, OverviewRequest.getDefaultInstance(), timeout));
-      } catch (StatusRuntimeException e) {
-        if (code(e.getStatus()) == ErrorCode.AUTH_FAILED) {
-          refusing.accept(endpoint);
-        }
-      }
+    try (RemoteMember asked = RemoteMember.open(endpoint, options)) {
+      asked.sendPassword();
+      return asked.call(ToolCalls.CLUSTER, OverviewRequest.getDefaultInstance(), timeout);
+    } catch (StatusRuntimeException e) {
+      throw MetastoreException.of(code(e.getStatus()));
     }
-    return Optional.empty();
   }
 
   private <R extends Message> Optional<R> read(

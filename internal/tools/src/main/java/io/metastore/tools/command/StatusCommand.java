@@ -5,7 +5,6 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.CommandFailure;
 import java.io.IOException;
-import java.util.List;
 import picocli.CommandLine.Command;
 
 /** Command {@code metastore status}. */
@@ -21,7 +20,7 @@ import picocli.CommandLine.Command;
     })
 final class StatusCommand extends ConnectedCommand {
   @Override
-  int run(Metastore store) throws IOException {
+  int run(Metastore store) throws IOException, InterruptedException {
     return print(health());
   }
 
@@ -31,7 +30,12 @@ final class StatusCommand extends ConnectedCommand {
     } else {
       health.print(out());
     }
-    return health.level().exitCode;
+    // The codes that monitors such as Nagios expect.
+    return switch (health.level()) {
+      case HEALTHY -> 0;
+      case DEGRADED -> 1;
+      case CRITICAL -> 2;
+    };
   }
 
   /** Makes a failure to connect critical: the usual exit code 1 would mean degraded. */
@@ -42,7 +46,7 @@ final class StatusCommand extends ConnectedCommand {
       return failure;
     }
     String reason = String.valueOf(failure.getMessage());
-    int exitCode = print(new ClusterHealth(ClientView.EMPTY, List.of(reason)));
+    int exitCode = print(ClusterHealth.failed(reason));
     out().flush();
     return new CommandFailure(exitCode, reason);
   }

@@ -105,7 +105,7 @@ final class TopCommand extends ClientCommand {
     return 0;
   }
 
-  private int show(Metastore store) throws IOException {
+  private int show(Metastore store) throws IOException, InterruptedException {
     long intervalNanos = checkedIntervalNanos();
     Keys keys = Keys.prefix(syntax.prefix(prefix));
     long revision = store.range(Range.of(keys).keysOnly().limit(1).serializable()).revision();

@@ -26,13 +26,22 @@ public record ClusterEvents(List<Event> events, boolean more, List<Gap> missing)
   /** A member's id as a word of its own, not as a part of a path or of a file's name. */
   private static final Pattern ID = Pattern.compile("(?<![\\w/.-])\\p{XDigit}{8,16}(?![\\w/.-])");
 
+  /** The two lines that have their fields in the message. */
+  private static final Pattern INLINE_FIELDS =
+      Pattern.compile("(leader lost|member answers again) name=.* (leader|member)=(\\w+)");
+
   /**
    * What a member has logged.
    *
    * @param severity {@code info}, {@code warning} or {@code critical}
    */
   public record Event(
-      Instant time, String member, String severity, String reason, Map<String, String> details) {}
+      Instant time, String member, String severity, String reason, Map<String, String> details) {
+    /** Returns the event in sentences. */
+    public String description() {
+      return EventSentences.of(member, reason, details);
+    }
+  }
 
   /**
    * Lack of a member's events.
@@ -51,12 +60,12 @@ public record ClusterEvents(List<Event> events, boolean more, List<Gap> missing)
   public static ClusterEvents of(ClusterReport cluster, Instant since, int limit) {
     Map<String, String> names = new HashMap<>();
     for (Entry entry : cluster.getMembersList()) {
-      names.put(Long.toHexString(entry.getMember().getID()), ClusterFindings.name(entry));
+      names.put(Long.toHexString(entry.getMember().getID()), MemberState.nameOf(entry.getMember()));
     }
     List<Event> events = new ArrayList<>();
     List<Gap> missing = new ArrayList<>();
     for (Entry entry : cluster.getMembersList()) {
-      String member = ClusterFindings.name(entry);
+      String member = MemberState.nameOf(entry.getMember());
       MemberEvents own = entry.getReport().getEvents();
       own.getEventsList().forEach(event -> events.add(event(member, event, names)));
       if (!entry.getAnswers()) {
@@ -83,6 +92,12 @@ public record ClusterEvents(List<Event> events, boolean more, List<Gap> missing)
       boolean isId = detail.getKey().endsWith("-id");
       details.put(detail.getKey(), isId ? detail.getValue() : named(detail.getValue(), names));
     }
+    String reason = event.getText();
+    Matcher inline = INLINE_FIELDS.matcher(reason);
+    if (inline.matches()) {
+      reason = inline.group(1);
+      details.put(inline.group(2), named(inline.group(3), names));
+    }
     String severity =
         switch (event.getLevel()) {
           case "ERROR" -> "critical";
@@ -90,7 +105,7 @@ public record ClusterEvents(List<Event> events, boolean more, List<Gap> missing)
           default -> "info";
         };
     Instant time = EpochMicros.toInstant(event.getTimeMicros());
-    return new Event(time, member, severity, named(event.getText(), names), details);
+    return new Event(time, member, severity, named(reason, names), details);
   }
 
   /** Replaces the ids of the present members by their names. */

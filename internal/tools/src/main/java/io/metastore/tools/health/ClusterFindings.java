@@ -1,17 +1,16 @@
 package io.metastore.tools.health;
 
-import io.metastore.api.error.ErrorCode;
+import static io.metastore.tools.health.Finding.Severity.OUTAGE;
+import static io.metastore.tools.health.Finding.Severity.PRECAUTION;
+import static io.metastore.tools.health.Finding.Severity.WARNING;
+
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmType;
-import io.metastore.core.message.ClusterReport;
-import io.metastore.core.message.ClusterReport.Entry;
 import io.metastore.core.message.MemberReport;
-import io.metastore.core.message.StatusResponse;
 import io.metastore.protocol.Diagnosis;
 import io.metastore.protocol.DiskAlarmIds;
 import io.metastore.protocol.FenceAlarm;
-import io.metastore.protocol.StatusTexts;
-import java.time.Duration;
+import io.metastore.tools.health.MemberState.Contact;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,173 +18,149 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Conclusions from the reports of a cluster's members: roles, lag, problems and their remedies. */
+/** The verdict on a cluster and on each member, for {@code status} and the console alike. */
 public final class ClusterFindings {
-  /** Lag that a healthy member does not reach between the answers of two members. */
-  private static final long LAG_ENTRIES_MAX = 5000;
+  /** Verdict on a cluster. */
+  public enum Level {
+    HEALTHY,
+    DEGRADED,
+    CRITICAL
+  }
 
-  private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(30);
-  private static final Duration BACKUP_AGE_MAX = Duration.ofDays(8);
-  private static final double QUOTA_SHARE_MAX = 0.8;
-
-  private final ClusterReport cluster;
+  final ClusterState cluster;
+  final List<AlarmMember> alarms;
+  final @Nullable MemberState leader;
   private final boolean serves;
-  private final MissingMembers missing;
-  private final @Nullable Entry leader;
+  private final List<Finding> found;
 
   /**
-   * Problem of the cluster.
+   * Judges a cluster.
    *
-   * @param critical true if clients or the safety of the data suffer now
-   * @param precaution true if nothing has failed, and a sound cluster may have this for good
+   * @param serves true if a read has shown that there is a leader, which may not have answered
+   * @param own what a command has found about its endpoints
    */
-  public record Finding(boolean critical, boolean precaution, String summary, String remedy) {
-    Finding(boolean critical, String summary, String remedy) {
-      this(critical, false, summary, remedy);
-    }
-
-    Finding(boolean critical, Diagnosis diagnosis) {
-      this(critical, diagnosis.cause(), diagnosis.remedy());
-    }
-
-    /** Returns the summary and the remedy in one line. */
-    public String text() {
-      return new Diagnosis(summary, remedy).text();
-    }
-  }
-
-  /** Judges the report that a member has collected. */
-  public ClusterFindings(ClusterReport cluster) {
-    this(cluster, ClientEvidence.NONE);
-  }
-
-  /** Judges the report that a client has collected. */
-  public ClusterFindings(ClusterReport cluster, ClientEvidence client) {
+  public ClusterFindings(ClusterState cluster, boolean serves, List<Finding> own) {
     this.cluster = cluster;
-    serves = client.serves();
-    missing = new MissingMembers(cluster, client);
-    // A deposed leader may not know it yet, so the member with the highest term is asked.
-    long id =
-        cluster.getMembersList().stream()
-            .map(entry -> entry.getReport().getStatus())
-            .filter(status -> status.getLeader() != 0)
-            .max(Comparator.comparingLong(StatusResponse::getRaftTerm))
-            .map(StatusResponse::getLeader)
-            .orElse(0L);
+    this.serves = serves;
+    alarms = cluster.alarms();
     leader =
-        cluster.getMembersList().stream()
-            .filter(entry -> entry.getMember().getID() == id && entry.getAnswers())
-            .findFirst()
+        cluster
+            .newestWithLeader()
+            .flatMap(status -> cluster.member(status.getLeader()))
+            .filter(MemberState::answers)
             .orElse(null);
+    found = new ArrayList<>(own);
+    if (!hasLeader() && !cluster.members().isEmpty()) {
+      found.add(Finding.of(OUTAGE, whyNoLeader()));
+    }
+    alarms.forEach(alarm -> found.add(of(alarm)));
+    cluster.members().stream()
+        .sorted(Comparator.comparing(MemberState::name))
+        .forEach(member -> found.addAll(MemberFindings.of(member, this)));
+    if (leader != null) {
+      ofLeader(leader.report());
+    }
+    mixedVersions().ifPresent(found::add);
   }
 
-  /** Returns the name of a member, or its id if it has never started. */
-  public static String name(Entry entry) {
-    String name = entry.getMember().getName();
-    return name.isEmpty() ? Long.toHexString(entry.getMember().getID()) : name;
+  private Stream<Finding> gravestFirst() {
+    return found.stream().distinct().sorted(Comparator.comparing(Finding::severity));
   }
 
-  /** Returns true if the cluster has a leader. */
-  public boolean hasLeader() {
+  boolean hasLeader() {
     return leader != null || serves;
   }
 
-  /** Returns true if the cluster refuses reads or writes that it should serve. */
-  public boolean isCritical() {
-    return !hasLeader() || cluster.getAlarmsCount() > 0 || isPartialMirror();
-  }
-
-  /** Returns true if a migration's copy is incomplete, and no read has shown otherwise. */
-  public boolean isPartialMirror() {
-    return !serves && leader != null && leader.getReport().getMirrorPartial();
-  }
-
-  /** Returns a member's release of MetaStore, or its version of etcd; empty if it is unknown. */
-  public String version(Entry entry) {
-    MemberReport report = entry.getReport();
-    return isEtcd() ? report.getStatus().getVersion() : report.getVersion();
-  }
-
-  private boolean isEtcd() {
-    return cluster.getReporter() == 0;
-  }
-
-  /** Returns {@code leader}, {@code follower}, {@code learner} or {@code replica}. */
-  public String role(Entry entry) {
-    if (leader != null && leader.equals(entry)) {
-      return "leader";
+  /** Returns the verdict. Precautions and the trouble of replicas do not count. */
+  public Level level() {
+    if (!hasLeader() || all().stream().anyMatch(each -> each.severity() == OUTAGE)) {
+      return Level.CRITICAL;
     }
-    if (entry.getMember().getMetastoreReplica()) {
-      return "replica";
-    }
-    return entry.getMember().getIsLearner() ? "learner" : "follower";
+    boolean sound = all().stream().allMatch(each -> each.severity() == PRECAUTION);
+    return sound ? Level.HEALTHY : Level.DEGRADED;
   }
 
-  /** Returns the number of committed log entries that a member has not applied. */
-  public long lag(Entry entry) {
-    long committed =
-        cluster.getMembersList().stream()
-            .mapToLong(each -> each.getReport().getStatus().getRaftIndex())
-            .max()
-            .orElse(0);
-    return Math.max(0, committed - entry.getReport().getStatus().getRaftAppliedIndex());
-  }
-
-  /** Returns {@code healthy}, {@code warning}, {@code critical} or {@code unreachable}. */
-  public String health(Entry entry) {
-    if (!entry.getAnswers()) {
-      return "unreachable";
-    }
-    List<Finding> own = of(entry);
-    if (leader == null || own.stream().anyMatch(Finding::critical)) {
-      return "critical";
-    }
-    return own.isEmpty() ? "healthy" : "warning";
-  }
-
-  /** Returns all problems but those of replicas, the critical ones first. */
+  /** Returns all findings but the {@link #notes}, the gravest first. */
   public List<Finding> all() {
-    List<Finding> all = new ArrayList<>();
-    if (!hasLeader() && cluster.getMembersCount() > 0) {
-      all.add(missing.noLeader());
-    }
-    cluster.getAlarmsList().forEach(alarm -> all.add(of(alarm)));
-    if (isPartialMirror()) {
-      all.add(new Finding(true, Diagnosis.partialMirror()));
-    } else if (leader != null && leader.getReport().getMirror()) {
-      all.add(
-          new Finding(
-              false,
-              /* precaution= */ true,
-              "This cluster is the target of a migration, so it refuses writes",
-              "They go to the old cluster until you run metastore migrate --cut-over."));
-    }
-    all.addAll(ofMembers(false));
-    if (leader != null && leader.getReport().getVotersMissing() > 0) {
-      all.add(
-          new Finding(
-              false,
-              "The cluster lacks " + leader.getReport().getVotersMissing() + " of its voters",
-              "Fewer disks have each write. Start more instances, or accept that with min-voters=1."));
-    }
-    mixedVersions().ifPresent(all::add);
-    all.sort(Comparator.comparing(Finding::critical).reversed());
-    return all;
+    return gravestFirst().filter(each -> !isNote(each)).toList();
   }
 
   /** Returns the problems of replicas. The cluster is healthy in spite of them. */
   public List<Finding> notes() {
-    return ofMembers(true);
+    return found.stream().filter(this::isNote).toList();
   }
 
-  private List<Finding> ofMembers(boolean replicas) {
-    return cluster.getMembersList().stream()
-        .filter(entry -> entry.getMember().getMetastoreReplica() == replicas)
-        .sorted(Comparator.comparing(ClusterFindings::name))
-        .flatMap(entry -> of(entry).stream())
-        .toList();
+  private boolean isNote(Finding finding) {
+    return finding.severity() != OUTAGE
+        && cluster.member(finding.member()).filter(MemberState::isReplica).isPresent();
+  }
+
+  private List<Finding> about(MemberState member) {
+    return gravestFirst().filter(each -> each.member() == member.member().getID()).toList();
+  }
+
+  /** Returns a few words for each finding about a member, the gravest first. */
+  public List<String> labels(MemberState member) {
+    return about(member).stream().map(Finding::label).distinct().toList();
+  }
+
+  /** Returns {@code healthy}, {@code warning}, {@code critical} or {@code unreachable}. */
+  public String health(MemberState member) {
+    if (!member.answers()) {
+      return "unreachable";
+    }
+    if (!hasLeader() || about(member).stream().anyMatch(Finding::isCritical)) {
+      return "critical";
+    }
+    return about(member).isEmpty() ? "healthy" : "warning";
+  }
+
+  /** Returns {@code leader}, {@code follower}, {@code learner} or {@code replica}. */
+  public String role(MemberState member) {
+    if (member.equals(leader)) {
+      return "leader";
+    }
+    return member.isReplica() ? "replica" : member.votes() ? "follower" : "learner";
+  }
+
+  /** Returns who has asked the members; empty if that does not matter. */
+  String observer() {
+    boolean unsure = cluster.members().stream().anyMatch(one -> one.contact() == Contact.UNKNOWN);
+    String command = unsure ? "this command" : "";
+    return cluster.member(cluster.reporter()).map(MemberState::name).orElse(command);
+  }
+
+  private Diagnosis whyNoLeader() {
+    List<MemberState> voters = cluster.members().stream().filter(MemberState::votes).toList();
+    long reached =
+        voters.stream().filter(one -> one.answers() && one.contact() != Contact.CUT_OFF).count();
+    return reached > voters.size() / 2
+        ? Diagnosis.noLeader()
+        : Diagnosis.noQuorum(observer(), reached, voters.size());
+  }
+
+  /** Returns true if a migration's copy is incomplete, and no read has shown otherwise. */
+  public boolean isPartialMirror() {
+    return !serves && leader != null && leader.report().getMirrorPartial();
+  }
+
+  private void ofLeader(MemberReport report) {
+    if (isPartialMirror()) {
+      found.add(Finding.of(OUTAGE, Diagnosis.partialMirror()));
+    } else if (report.getMirror()) {
+      String cause = "This cluster is the target of a migration, so it refuses writes";
+      String remedy = "They go to the old cluster until you run metastore migrate --cut-over.";
+      found.add(Finding.of(PRECAUTION, new Diagnosis(cause, remedy)));
+    }
+    if (report.getVotersMissing() > 0) {
+      String cause = "The cluster lacks " + report.getVotersMissing() + " of its voters";
+      String remedy =
+          "Fewer disks have each write. Start more instances, or accept that with min-voters=1.";
+      found.add(Finding.of(WARNING, new Diagnosis(cause, remedy)));
+    }
   }
 
   /**
@@ -194,205 +169,47 @@ public final class ClusterFindings {
    */
   public Optional<Finding> mixedVersions() {
     Map<String, String> versions = new HashMap<>();
-    cluster.getMembersList().stream()
-        .filter(entry -> !version(entry).isEmpty() && !entry.getMember().getMetastoreReplica())
-        .forEach(entry -> versions.put(name(entry), version(entry)));
-    Diagnosis mixed = Diagnosis.mixedReleases(versions);
+    cluster.members().stream()
+        .filter(each -> !each.report().getVersion().isEmpty() && !each.isReplica())
+        .forEach(each -> versions.put(each.name(), each.report().getVersion()));
+    Finding.Severity severity = cluster.reporter() == 0 ? WARNING : PRECAUTION;
     return Set.copyOf(versions.values()).size() > 1
-        ? Optional.of(new Finding(false, !isEtcd(), mixed.cause(), mixed.remedy()))
+        ? Optional.of(Finding.of(severity, Diagnosis.mixedReleases(versions)))
         : Optional.empty();
   }
 
-  private static boolean isOfDisk(AlarmMember alarm, Entry entry) {
+  static boolean isOfDisk(AlarmMember alarm, MemberState member) {
     return alarm.getAlarm() == AlarmType.NOSPACE
-        && alarm.getMemberID() == DiskAlarmIds.of(entry.getMember().getID());
+        && alarm.getMemberID() == DiskAlarmIds.of(member.member().getID());
   }
 
   private Finding of(AlarmMember alarm) {
-    for (Entry entry : cluster.getMembersList()) {
-      if (isOfDisk(alarm, entry)) {
-        Diagnosis full = Diagnosis.fullDisk();
-        return new Finding(true, "Member " + name(entry) + ": " + full.cause(), full.remedy());
+    for (MemberState member : cluster.members()) {
+      if (isOfDisk(alarm, member)) {
+        String cause = "Member " + member.name() + ": " + Diagnosis.fullDisk().cause();
+        Diagnosis full = new Diagnosis(cause, Diagnosis.fullDisk().remedy());
+        return new Finding(OUTAGE, member.member().getID(), "disk full", full);
       }
     }
-    if (alarm.getAlarm() == AlarmType.CORRUPT && alarm.getMemberID() == FenceAlarm.ID) {
-      return new Finding(
-          true,
-          "A migration has fenced this cluster, so it refuses changes",
+    long id = alarm.getMemberID();
+    String cause = "Alarm %s (id %s): ".formatted(alarm.getAlarm(), Long.toHexString(id));
+    String remedy;
+    if (alarm.getAlarm() == AlarmType.NOSPACE) {
+      cause += "puts are refused";
+      remedy =
+          "Add disk space or raise the quota, or delete keys and compact. The alarm of a disk"
+              + " then ends by itself. End any other with metastore alarm disarm.";
+    } else if (id == FenceAlarm.ID) {
+      cause = "A migration has fenced this cluster, so it refuses changes";
+      remedy =
           "Its data is intact. Use the new cluster. To abort a migration whose new cluster has"
-              + " taken no writes, run metastore migrate --unfence.");
+              + " taken no writes, run metastore migrate --unfence.";
+    } else {
+      cause += "a member's data may be damaged";
+      remedy =
+          "Compare etcdctl endpoint hashkv, replace the wrong member by an empty one, then run"
+              + " metastore alarm disarm.";
     }
-    String summary =
-        "Alarm %s (id %s): ".formatted(alarm.getAlarm(), Long.toHexString(alarm.getMemberID()));
-    return alarm.getAlarm() == AlarmType.NOSPACE
-        ? new Finding(
-            true,
-            summary + "puts are refused",
-            "Add disk space or raise the quota, or delete keys and compact. The alarm of a disk"
-                + " then ends by itself. End any other with metastore alarm disarm.")
-        : new Finding(
-            true,
-            summary + "a member's data may be damaged",
-            "Compare etcdctl endpoint hashkv, replace the wrong member by an empty one, then run"
-                + " metastore alarm disarm.");
-  }
-
-  private List<Finding> of(Entry entry) {
-    String name = name(entry);
-    if (!entry.getAnswers()) {
-      return List.of(missing.silent(entry, hasLeader()));
-    }
-    List<Finding> found = new ArrayList<>();
-    if (missing.isCutOff(entry)) {
-      found.add(missing.cutOff(entry));
-    } else if (hasLeader() && knowsNoLeader(entry)) {
-      found.add(
-          new Finding(
-              true,
-              "Member " + name + " knows no leader",
-              "Check the network between it and "
-                  + (leader == null ? "the others" : name(leader))
-                  + "."));
-    }
-    if (entry.getReport().getIgnoresList()) {
-      found.add(new Finding(true, Diagnosis.ignoredList(name)));
-    }
-    if (entry.hasReport()) {
-      store(entry, name, found);
-      entry.getReport().getStatus().getErrorsList().stream()
-          .filter(error -> !hasOwnRule(error))
-          .forEach(
-              error ->
-                  found.add(
-                      new Finding(
-                          false, "Member " + name + " reports: " + error, "Check its log.")));
-      disks(entry, name, found);
-      backups(entry.getReport(), name, found);
-      certificates(entry.getReport(), name, found);
-    }
-    return found;
-  }
-
-  private boolean hasOwnRule(String error) {
-    return error.equals(StatusTexts.STALLED)
-        || error.equals(ErrorCode.NO_LEADER.text())
-        || cluster.getAlarmsList().stream()
-            .anyMatch(alarm -> error.contains(alarm.getAlarm().name()));
-  }
-
-  private static boolean knowsNoLeader(Entry entry) {
-    return entry.hasReport() && entry.getReport().getStatus().getLeader() == 0;
-  }
-
-  private void store(Entry entry, String name, List<Finding> found) {
-    StatusResponse status = entry.getReport().getStatus();
-    if (entry.getReport().getCorrupt()) {
-      found.add(
-          new Finding(
-              true,
-              "The store of " + name + " differs from that of the majority",
-              "It serves no clients until it has the leader's store. Check its memory and disks."));
-    } else if (entry.getReport().getDamaged()) {
-      found.add(
-          new Finding(
-              true,
-              "The store of " + name + " has a damaged file",
-              "It needs an intact member and room for a copy, or else a backup. Check its disk."));
-    }
-    if (status.getErrorsList().contains(StatusTexts.STALLED)) {
-      found.add(
-          new Finding(
-              !status.getIsLearner(),
-              "Member " + name + " cannot reach its leader or is far behind it",
-              "Its writes time out. Check its network to the leader's peer URL, or let it catch up."));
-    }
-    if (lag(entry) > LAG_ENTRIES_MAX) {
-      found.add(
-          new Finding(
-              false,
-              "Member " + name + " is " + lag(entry) + " log entries behind",
-              "It catches up after a start. If the lag grows, check its disk and network."));
-    }
-    if (status.getDbSizeQuota() > 0
-        && status.getDbSize() > QUOTA_SHARE_MAX * status.getDbSizeQuota()) {
-      found.add(
-          new Finding(
-              false,
-              "The store of " + name + " is near its quota",
-              "Compact the history, or raise --quota-backend-bytes."));
-    }
-  }
-
-  private void disks(Entry entry, String name, List<Finding> found) {
-    MemberReport report = entry.getReport();
-    if (!report.getDiskTrouble().isEmpty()) {
-      found.add(
-          new Finding(
-              true,
-              "A disk of " + name + " stalls: " + report.getDiskTrouble(),
-              "Check the disk and what else uses it."));
-    }
-    List<MemberReport.Disk> disks = report.getDisksList();
-    if (disks.stream().anyMatch(disk -> disk.getFreeBytes() < 2 * disk.getReserveBytes())) {
-      // Below the reserve there may be no alarm: a member that the cluster can spare withdraws it.
-      boolean full = disks.stream().anyMatch(disk -> disk.getFreeBytes() < disk.getReserveBytes());
-      String state = full ? " is nearly full" : " is running out of space";
-      if (cluster.getAlarmsList().stream().noneMatch(alarm -> isOfDisk(alarm, entry))) {
-        found.add(new Finding(false, !full, "A disk of " + name + state, Diagnosis.MAKE_ROOM));
-      }
-    }
-  }
-
-  private static void backups(MemberReport report, String name, List<Finding> found) {
-    MemberReport.Backup snapshots = report.getSnapshots();
-    if (snapshots.getFailing() || (snapshots.getAgeSeconds() < 0 && snapshots.getFailures() > 0)) {
-      found.add(
-          new Finding(
-              false,
-              "Member " + name + " cannot save a snapshot in time, or cannot delete old ones",
-              "Its log has the reason. Check --snapshot-dir."));
-    } else if (snapshots.getAgeSeconds() > BACKUP_AGE_MAX.toSeconds()) {
-      found.add(
-          new Finding(
-              false,
-              /* precaution= */ true,
-              "The newest snapshot of %s is %d days old"
-                  .formatted(name, Duration.ofSeconds(snapshots.getAgeSeconds()).toDays()),
-              "Check its log for failed snapshots, and --snapshot-schedule."));
-    }
-    if (!report.getUnchosenSeries().isEmpty()) {
-      found.add(
-          new Finding(
-              false,
-              "A restore would not bring back this cluster: it writes a side branch of the archive, or the main line is in doubt",
-              "After a restore, this ends when the old cluster has been silent for three archive intervals. Otherwise run `metastore snapshot verify`. If clients use this cluster, stop the other one and run `metastore snapshot promote ARCHIVE %s`. If not, start this one without --archive-dir."
-                  .formatted(report.getUnchosenSeries())));
-    } else if (report.getArchive().getFailures() > 0) {
-      found.add(
-          new Finding(
-              false,
-              "Member " + name + " cannot write to the archive in time, or cannot delete old files",
-              "Its log has the reason. Check --archive-dir, and run `metastore snapshot verify`."));
-    }
-  }
-
-  private static void certificates(MemberReport report, String name, List<Finding> found) {
-    for (MemberReport.Certificate certificate : report.getCertificatesList()) {
-      Duration left = Duration.ofSeconds(certificate.getSecondsLeft());
-      Diagnosis expired =
-          Diagnosis.expiredCertificate(name, certificate.getPurpose(), certificate.getFile());
-      if (left.isNegative()) {
-        found.add(new Finding(true, expired));
-      } else if (left.compareTo(CERTIFICATE_NOTICE) < 0) {
-        String when = left.toDays() < 2 ? "in under two days" : "in " + left.toDays() + " days";
-        found.add(
-            new Finding(
-                false,
-                /* precaution= */ true,
-                "The certificate of %s for %s expires %s"
-                    .formatted(name, certificate.getPurpose(), when),
-                expired.remedy()));
-      }
-    }
+    return new Finding(OUTAGE, id, "alarm " + alarm.getAlarm(), new Diagnosis(cause, remedy));
   }
 }

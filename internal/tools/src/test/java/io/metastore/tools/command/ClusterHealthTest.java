@@ -11,12 +11,14 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.MemberReport;
+import io.metastore.protocol.DiskAlarmIds;
 import io.metastore.protocol.StatusTexts;
-import io.metastore.tools.command.ClusterHealth.Level;
+import io.metastore.tools.health.ClusterFindings.Level;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -124,6 +126,7 @@ final class ClusterHealthTest {
 
   private static void assertReported(Level level, String text, MemberReport.Builder report) {
     ClusterReport.Builder overview = ClusterReport.newBuilder();
+    report.getStatusBuilder().setLeader(1);
     overview.addMembersBuilder().setAnswers(true).setReport(report).getMemberBuilder().setID(1);
     ClusterHealth health = judge(ALONE, overview.build());
     assertEquals(level, health.level(), health.row()::json);
@@ -215,5 +218,64 @@ final class ClusterHealthTest {
         "archive",
         MemberReport.newBuilder().setArchive(MemberReport.Backup.newBuilder().setFailures(1)));
     assertTrue(judge(ALONE, null).row().json().contains("n1 could not be checked"));
+  }
+
+  private static ClusterReport.Builder reportAt(long... applied) {
+    ClusterReport.Builder overview = ClusterReport.newBuilder().setReporter(1);
+    for (long index : applied) {
+      ClusterReport.Entry.Builder entry = overview.addMembersBuilder().setAnswers(true);
+      entry.getMemberBuilder().setID(overview.getMembersCount());
+      entry.getReportBuilder().setClients(MemberReport.Clients.getDefaultInstance());
+      entry.getReportBuilder().getStatusBuilder().setLeader(1);
+      entry.getReportBuilder().getStatusBuilder().setRaftIndex(index).setRaftAppliedIndex(index);
+    }
+    return overview;
+  }
+
+  private static void assertLags(List<String> lags, ClusterHealth health) {
+    String json = health.row().json();
+    assertEquals(
+        lags,
+        Pattern.compile("\"lag\":(\\d+)").matcher(json).results().map(lag -> lag.group(1)).toList(),
+        json);
+  }
+
+  @Test
+  void noMemberIsComparedWithALaterSample() {
+    StatusReport early = answer(100, 1, "3.7.1");
+    StatusReport silent = new StatusReport.Failed(MetastoreException.of(ErrorCode.TIMEOUT));
+    ClusterHealth health =
+        judge(Map.of(listed(1), early, listed(2), silent), reportAt(50_000, 49_997).build());
+    assertLags(List.of("0", "3"), health);
+    assertEquals(Level.HEALTHY, health.level());
+
+    // Only the command has reached n2, and that was before the report.
+    ClusterReport.Builder overview = reportAt(50_000, 0);
+    overview.getMembersBuilder(1).setAnswers(false).clearReport();
+    assertLags(
+        List.of("0", "2"),
+        judge(Map.of(listed(1), early, listed(2), answer(98, 1, "3.7.1")), overview.build()));
+
+    // The second URL of an etcd has answered, after the first has been silent.
+    Status late = ((StatusReport.Answered) answer(50_000, 1, "3.7.1")).status();
+    StatusReport second = new StatusReport.Answered(late, 0, Duration.ofSeconds(4));
+    assertLags(List.of("0", "0"), judge(Map.of(listed(1), early, listed(2), second), OF_ETCD));
+  }
+
+  @Test
+  void eachFindingAboutAMemberIsInItsRow() {
+    ClusterReport.Builder overview = reportAt(9000, 1);
+    overview
+        .getMembersBuilder(0)
+        .getReportBuilder()
+        .getStatusBuilder()
+        .addErrors("memberID:" + Long.toUnsignedString(DiskAlarmIds.of(1)) + " alarm:NOSPACE");
+    overview.getMembersBuilder(1).getReportBuilder().setDamaged(true);
+    StatusReport silent = new StatusReport.Failed(MetastoreException.of(ErrorCode.TIMEOUT));
+    String json =
+        judge(Map.of(listed(1), silent, listed(2), silent), overview.build()).row().json();
+    assertTrue(json.contains("\"findings\":[\"disk full\",\"client URL fails\"]"), json);
+    assertTrue(
+        json.contains("\"findings\":[\"damaged file\",\"far behind\",\"client URL fails\"]"), json);
   }
 }

@@ -11,7 +11,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.MemberReport;
-import io.metastore.tools.command.ClusterHealth.Level;
+import io.metastore.tools.health.ClusterFindings.Level;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ClusterSurveyTest {
   private static final StatusReport SILENT =
@@ -75,6 +78,7 @@ final class ClusterSurveyTest {
     ClusterHealth health =
         ClusterSurvey.judge(
             views.iterator()::next,
+            answers -> answers,
             () -> Optional.ofNullable(reads.poll()).map(MetastoreException::of));
     String json = health.row().json();
     assertEquals(level, health.level(), json);
@@ -138,5 +142,33 @@ final class ClusterSurveyTest {
                 List.of(led(1), led(1)),
                 ErrorCode.MIRROR_INCOMPLETE);
     assertFalse(json.contains("try their endpoints"), json);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SILENCE", "CLOSED_PORT"})
+  void aMemberThatFailsAfterItsAnswerIsNotTakenForHealthy(String obstacle) throws Exception {
+    AtomicBoolean failed = new AtomicBoolean();
+    ClusterHealth health =
+        ClusterSurvey.judge(
+            () -> view(answer(1, 1), failed.get() ? SILENT : answer(1, 1)),
+            answers -> {
+              ClusterReport.Builder report = ClusterReport.newBuilder().setReporter(1);
+              ClusterReport.Entry.Builder first = report.addMembersBuilder().setAnswers(true);
+              first.getMemberBuilder().setID(1);
+              first.getReportBuilder().getStatusBuilder().setLeader(1);
+              report
+                  .addMembersBuilder()
+                  .setAnswers(!failed.get())
+                  .setObstacle(obstacle)
+                  .getMemberBuilder()
+                  .setID(2);
+              return new ClientView(answers.members(), report.build(), List.of(), List.of());
+            },
+            () -> {
+              failed.set(true);
+              return Optional.empty();
+            });
+    assertEquals(Level.DEGRADED, health.level());
+    assertTrue(health.row().json().contains("Member n2 does not answer"), health.row()::json);
   }
 }

@@ -10,7 +10,10 @@ import io.metastore.core.message.MemberEvents;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterEventsTest {
   private final ClusterReport.Builder cluster = ClusterReport.newBuilder();
@@ -77,5 +80,30 @@ class ClusterEventsTest {
     assertEquals(
         Map.of("to", "{$1\\=voter}", "member-id", id, "file", "/b/" + id + ".snapshot"),
         shown.details());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          leader lost name=n1 leader=00000000000000a1 | | n1 is no longer the leader, and knows no other.
+          leader lost name=n1 leader=00000000000000b2 | | n1 has lost its leader $2{self}.
+          member answers again name=n1 member=00000000000000b2 | | $2{self} answers n1 again.
+          leader elected | leader:00000000000000a1 | n1 was elected leader.
+          members changed | change:REMOVE member:n3 | n3 was removed from the cluster.
+          members changed | change:REMOVE member-id:c3 | Members changed (change: REMOVE, member id: c3).
+          configuration changes | from:{a=learner} to:{a=voter} | The roles change from (a as learner) to (a as voter).
+          no snapshot saved | because:full next-try:soon | No snapshot saved (next try: soon). Cause: full.
+          No quorum. Start them. | | No quorum. Start them.
+          """)
+  void anEventReadsAsASentence(String message, @Nullable String fields, String sentence) {
+    var event = events("n1", 0xa1).addEventsBuilder().setText(message);
+    events("$2{self}", 0xb2);
+    for (String field : fields == null ? new String[0] : fields.split(" ", -1)) {
+      String[] parts = field.split(":", 2);
+      event.addDetailsBuilder().setKey(parts[0]).setValue(parts[1]);
+    }
+    assertEquals(sentence, merged(0, 1).events().getFirst().description());
   }
 }

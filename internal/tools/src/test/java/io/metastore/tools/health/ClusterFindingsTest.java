@@ -2,8 +2,6 @@ package io.metastore.tools.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.metastore.core.message.AlarmMember;
-import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.ClusterReport.Entry;
 import io.metastore.core.message.Member;
@@ -34,14 +32,17 @@ final class ClusterFindingsTest {
         .addAllMembers(Stream.of(members).map(Entry.Builder::build).toList());
   }
 
+  private static ClusterFindings judge(ClusterReport.Builder cluster) {
+    return new ClusterFindings(ClusterState.of(cluster.build()), false, List.of());
+  }
+
   private static List<String> summaries(ClusterReport.Builder cluster) {
-    return new ClusterFindings(cluster.build())
-        .all().stream().map(ClusterFindings.Finding::summary).toList();
+    return judge(cluster).all().stream().map(found -> found.diagnosis().cause()).toList();
   }
 
   private static boolean advisesAReplacement(ClusterReport.Builder cluster) {
-    return new ClusterFindings(cluster.build())
-        .all().stream().anyMatch(found -> found.remedy().contains("empty data directory"));
+    return judge(cluster).all().stream()
+        .anyMatch(found -> found.diagnosis().remedy().contains("empty data directory"));
   }
 
   @Test
@@ -57,11 +58,11 @@ final class ClusterFindingsTest {
   void theNewestTermNamesTheLeaderAndAMemberWithoutReportsIsNoProblem() {
     ClusterReport.Builder cluster =
         cluster(member(1, 1, 4, 90), member(2, 2, 5, 100), silent(3).setAnswers(true));
-    ClusterFindings findings = new ClusterFindings(cluster.build());
+    ClusterFindings findings = judge(cluster);
     assertEquals(
         List.of("follower", "leader", "follower"),
-        cluster.getMembersList().stream().map(findings::role).toList());
-    assertEquals(10, findings.lag(cluster.getMembers(0)));
+        findings.cluster.members().stream().map(findings::role).toList());
+    assertEquals(10, findings.cluster.members().getFirst().lag());
     assertEquals(List.of(), summaries(cluster));
   }
 
@@ -95,6 +96,7 @@ final class ClusterFindingsTest {
   @Test
   void criticalProblemsComeBeforeWarnings() {
     Entry.Builder troubled = member(2, 1, 1, 10);
+    troubled.getReportBuilder().getStatusBuilder().addErrors("memberID:2 alarm:NOSPACE");
     troubled
         .getReportBuilder()
         .addDisks(MemberReport.Disk.newBuilder().setFreeBytes(199).setReserveBytes(100))
@@ -109,13 +111,11 @@ final class ClusterFindingsTest {
             "Alarm NOSPACE (id 2): puts are refused",
             "The certificate of n2 for peers has expired",
             "Member n2 is 5990 log entries behind",
+            "Member n2 cannot write to the archive in time, or cannot delete old files",
             "A disk of n2 is running out of space",
             "The newest snapshot of n2 is 9 days old",
-            "Member n2 cannot write to the archive in time, or cannot delete old files",
             "The certificate of n2 for clients expires in 5 days"),
-        summaries(
-            cluster(member(1, 1, 1, 6000), troubled)
-                .addAlarms(AlarmMember.newBuilder().setMemberID(2).setAlarm(AlarmType.NOSPACE))));
+        summaries(cluster(member(1, 1, 1, 6000), troubled)));
   }
 
   @Test
@@ -125,7 +125,8 @@ final class ClusterFindingsTest {
     ClusterReport.Builder cluster = cluster(member(1, 1, 1, 10), stalled);
     assertEquals(
         List.of("Member n2 cannot reach its leader or is far behind it"), summaries(cluster));
-    assertEquals("critical", new ClusterFindings(cluster.build()).health(stalled.build()));
+    ClusterFindings findings = judge(cluster);
+    assertEquals("critical", findings.health(findings.cluster.members().getLast()));
   }
 
   private static Entry.Builder replica(Entry.Builder entry) {
@@ -138,15 +139,15 @@ final class ClusterFindingsTest {
     ClusterReport.Builder cluster =
         cluster(member(1, 1, 1, 6000), replica(silent(2)), replica(member(3, 0, 1, 10)));
     assertEquals(List.of(), summaries(cluster));
-    ClusterFindings findings = new ClusterFindings(cluster.build());
+    ClusterFindings findings = judge(cluster);
     assertEquals(
         List.of("leader", "replica", "replica"),
-        cluster.getMembersList().stream().map(findings::role).toList());
+        findings.cluster.members().stream().map(findings::role).toList());
     assertEquals(
         List.of(
             "Replica n2 does not answer",
             "Member n3 knows no leader",
             "Member n3 is 5990 log entries behind"),
-        findings.notes().stream().map(ClusterFindings.Finding::summary).toList());
+        findings.notes().stream().map(found -> found.diagnosis().cause()).toList());
   }
 }

@@ -51,8 +51,8 @@ test('names and paths in events stay text', async (t) => {
   const page = await signedIn(t, 'locks');
   await see(page, 'No locks');
   const member = '<img src=x onerror=alert(1)>';
-  const details = { directory: `/backups/\x1b\u202e<b>${'long'.repeat(60)}</b>` };
-  const event = { time: new Date().toISOString(), member, severity: 'critical', reason: 'no snapshot saved', details };
+  const description = `No snapshot saved (directory: /backups/\x1b\u202e<b>${'long'.repeat(60)}</b>).`;
+  const event = { time: new Date().toISOString(), member, severity: 'critical', description };
   const missing = [{ member, reason: 'does not answer, so its events are missing' }];
   await page.route(/events\?/, (route) => route.fulfill({ json: { events: [event], more: false, missing } }));
   await link(page, 'Cluster').click();
@@ -66,7 +66,7 @@ test('names and paths in events stay text', async (t) => {
 test('the events of all members are merged, and a user signs in to read them without a quorum', async (t) => {
   const page = await signedIn(t, 'cluster');
   await button(page, 'Show older events').click();
-  for (const name of ['n1', 'n2', 'n3']) await see(events(page).locator('li', { hasText: 'member started' }), name);
+  for (const name of ['n1', 'n2', 'n3']) await see(events(page).locator('li', { hasText: `${name} has started.` }), name);
   await events(page).scrollIntoViewIfNeeded();
   await audit(page, 'events');
 
@@ -76,6 +76,6 @@ test('the events of all members are merged, and a user signs in to read them wit
   while ((await fetch(`${first}/v3/kv/range`, needsLeader)).status !== 503);
   await see(await signedIn(t, 'cluster', 'wrong'), 'invalid user ID or password');
   const late = await signedIn(t, 'cluster');
-  await see(events(late), 'member started');
+  await see(events(late), 'n1 has started.');
   assert.doesNotMatch(await late.evaluate(() => JSON.stringify([sessionStorage, localStorage])), /secret|Basic/);
 });

@@ -244,6 +244,22 @@ test('a stopped replica is a note below a healthy cluster', async (t) => {
   await see(page.getByRole('group', { name: 'Members' }).getByRole('row').last(), 'replica');
 });
 
+test('a member that hangs loses its verdict, and gets it back', async (t) => {
+  const pid = Number(process.env.PIDS.split(',')[0]);
+  const page = await open(t, `${first}/ui/#/cluster`);
+  await see(page, 'The cluster is healthy');
+  process.kill(pid, 'SIGSTOP');
+  try {
+    await page.getByText('The cluster is healthy').waitFor({ state: 'hidden' });
+    await page.getByRole('list', { name: 'Events' }).waitFor({ state: 'hidden' });
+    await see(page, 'The member does not answer');
+    await audit(page, 'cluster-hangs');
+  } finally {
+    process.kill(pid, 'SIGCONT');
+  }
+  await see(page, 'The cluster is healthy');
+});
+
 test('the death of a member, and of the quorum, is at the top with a remedy', async (t) => {
   const pids = process.env.PIDS.split(',').map(Number);
   const page = await open(t, `${first}/ui/#/cluster`);
@@ -259,6 +275,7 @@ test('the death of a member, and of the quorum, is at the top with a remedy', as
   await see(page, 'Start it, or check the network');
   await see(page.locator('header .state.warning'), 'Degraded');
   await see(page.getByRole('row', { name: 'n3' }).locator('.badge'), 'voter');
+  await see(page.getByRole('row', { name: 'n3' }), 'does not answer');
   await audit(page, 'cluster-trouble');
   await visit(page, 'top');
   await see(page.locator('.notice', { hasText: 'Its clients are missing' }), 'Member n3 does not answer');

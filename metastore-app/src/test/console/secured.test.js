@@ -132,11 +132,14 @@ test('a client certificate signs an administrator in, who manages users and role
   await link(page, 'Cluster').click();
   await see(page, /The certificate of n2 for clients expires in \d+ days/);
   await see(page.locator('td'), / ago$/);
+  await see(page.getByRole('row', { name: 'n1' }), 'CA expires soon');
   await audit(page, 'cluster-secured');
   process.kill(Number(process.env.PIDS.split(',')[2]), 'SIGKILL');
   await see(page, 'Member n3 does not answer');
   process.kill(Number(process.env.PIDS.split(',')[0]), 'SIGKILL');
   const stranger = await open(t, `${second}/ui/`);
   await see(stranger.locator('form').getByRole('alert'), 'The cluster has no quorum');
+  await see(stranger, 'You can still sign in');
+  assert.doesNotMatch(await stranger.locator('form').innerText(), /logins fail/);
   await audit(stranger, 'login-no-quorum');
 });

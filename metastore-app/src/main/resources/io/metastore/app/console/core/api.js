@@ -15,6 +15,7 @@ import { encode, fromText, toArray } from './bytes.js';
  */
 
 const TOKEN = 'metastore-token';
+const REPORT_MILLIS_MAX = 10_000;
 const BYTE_FIELDS = new Set(['key', 'value', 'end', 'range_end', 'next', 'after', 'text', 'name']);
 /** The reports that take a password in place of a token. */
 const REPORTS = /^\.\.\/(session|cluster|events)\b/;
@@ -106,6 +107,9 @@ export const json = async (response) => JSON.parse((await response.text()) || '{
 
 /** @param {string} url @param {AbortSignal} [signal] */
 export const get = (url, signal) => send(url, { signal }).then(json);
+
+/** Reads a report that must be current, and fails if the member hangs. @param {string} url @param {AbortSignal} signal */
+export const report = (url, signal) => get(url, AbortSignal.any([signal, AbortSignal.timeout(REPORT_MILLIS_MAX)]));
 
 /** Reads a list that a limit may cut short. @param {string} url @param {AbortSignal} signal */
 export async function list(url, signal) {

@@ -1,6 +1,6 @@
 // Page of the cluster: what is wrong, the members, their activity, and the largest prefixes.
 
-import { get } from '../core/api.js';
+import { report } from '../core/api.js';
 import { useLoad, useTick } from '../core/load.js';
 import { html, useRef } from '../core/preact.js';
 import { duration, number, size } from '../core/units.js';
@@ -20,6 +20,7 @@ import { Usage } from './usage.js';
  * @property {string[]} client_urls
  * @property {string} role
  * @property {string} health
+ * @property {string[]} [findings]
  * @property {string} [version]
  * @property {number} [lag]
  * @property {number} [store_bytes]
@@ -88,7 +89,10 @@ function Members({ cluster }) {
         <small class="muted block">${member.client_urls[0] ?? (member.name ? 'no client URL' : 'not started yet')}</small>
       </td>
       <td><span class="badge ${role(member)}">${role(member)}</span></td>
-      <td><span class="state ${member.health}">${member.health}</span></td>
+      <td>
+        <span class="state ${member.health}">${member.health}</span>
+        ${member.findings?.map((finding) => html`<small class="muted block">${finding}</small>`)}
+      </td>
       <td class="number">${least([member.lag], number) ?? '–'}</td>
       <td>${member.version || '–'}</td>
       <td class="number">${least([member.store_bytes], size) ?? '–'}</td>
@@ -128,7 +132,7 @@ export function ClusterPage() {
   const past = useRef(/** @type {{last?: Reading, series: number[][]}} */ ({ series: [] }));
   async function read(/** @type {AbortSignal} */ signal) {
     /** @type {Reading} */
-    const reading = { time: performance.now(), cluster: await get('../cluster', signal) };
+    const reading = { time: performance.now(), cluster: await report('../cluster', signal) };
     const { last, series } = past.current;
     past.current = { last: reading, series: last ? [...series, rates(last, reading)].slice(-POINTS) : [] };
     return { cluster: reading.cluster, series: past.current.series };

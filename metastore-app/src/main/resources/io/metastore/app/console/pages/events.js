@@ -1,6 +1,6 @@
 // Recent events of all members that answer, the newest first.
 
-import { address, get } from '../core/api.js';
+import { address, report } from '../core/api.js';
 import { useLoad, useTick } from '../core/load.js';
 import { html, useState } from '../core/preact.js';
 import { ago, localTime } from '../core/units.js';
@@ -9,7 +9,7 @@ import { ZONE } from '../parts/origin.js';
 import { loaded } from '../parts/states.js';
 import { escaped } from '../parts/text.js';
 
-/** @typedef {{time: string, member: string, severity: string, reason: string, details: Record<string, string>}} Happening */
+/** @typedef {{time: string, member: string, severity: string, reason: string, description?: string}} Happening */
 /** @typedef {{events: Happening[], more: boolean, missing: {member: string, reason: string}[]}} Merged */
 
 const READING_MILLIS = 5000;
@@ -19,14 +19,13 @@ const LIMIT_MAX = 1000;
 /** @param {string} text */
 const plain = (text) => html`<bdi>${escaped(text, false)}</bdi>`;
 
-/** @param {Happening} event */
-const item = ({ time, member, severity, reason, details }) => html`
+/** Behind a proxy, a member of an earlier release may answer without a description. @param {Happening} event */
+const item = ({ time, member, severity, reason, description }) => html`
   <li>
     <time class="muted tight" datetime=${time} title=${ago(time)}>${localTime(time)}</time>
     <strong>${plain(member)}</strong>
     <div>
-      ${severity !== 'info' && html`<span class="badge ${severity}">${severity}</span> `}${plain(reason)}
-      ${Object.entries(details).map(([key, value]) => html`${' '}<span class="muted">${key}=${plain(value)}</span>`)}
+      ${severity !== 'info' && html`<span class="badge ${severity}">${severity}</span> `}${plain(description ?? reason)}
     </div>
   </li>
 `;
@@ -34,7 +33,7 @@ const item = ({ time, member, severity, reason, details }) => html`
 export function Events() {
   const [limit, setLimit] = useState(FIRST);
   /** @param {AbortSignal} signal @returns {Promise<Merged>} */
-  const read = (signal) => get(address('events', '', { limit }), signal);
+  const read = (signal) => report(address('events', '', { limit }), signal);
   const load = useLoad(read, [], `${limit} ${useTick(READING_MILLIS)}`);
   const older =
     limit < LIMIT_MAX

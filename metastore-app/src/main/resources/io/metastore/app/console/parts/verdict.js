@@ -1,19 +1,18 @@
 // The state of the cluster outside its page: the dot in the header, and the notice at the login.
 
-import { get } from '../core/api.js';
+import { report } from '../core/api.js';
 import { useLoad, useTick } from '../core/load.js';
 import { html } from '../core/preact.js';
 import { link } from '../core/route.js';
 import { Notice } from './states.js';
 
 const READING_MILLIS = 3000;
-const TIMEOUT_MILLIS = 10_000;
 
 /** @param {{revision: number, live: boolean}} props live is true while the member answers */
 export function Verdict({ revision, live }) {
   const tick = useTick(READING_MILLIS);
   /** @type {{data?: {health?: string, problems: {summary: string}[]}, error?: Error}} */
-  const { data, error } = useLoad(() => get('../cluster', AbortSignal.timeout(TIMEOUT_MILLIS)), [], live && tick);
+  const { data, error } = useLoad((signal) => report('../cluster', signal), [], live && tick);
   if (!live) return html`<span class="state critical">Not connected</span>`;
   if (!error && (!data || data.health === 'healthy')) {
     return html`<span class="state ${data ? 'healthy' : 'pending'}">Revision ${revision}</span>`;
@@ -33,5 +32,10 @@ export function NoQuorum() {
   const read = (signal) =>
     fetch('../health?serializable=true&explain=true', { signal, cache: 'no-store' }).then((answer) => answer.json());
   const { data, error } = useLoad(read, [], useTick(READING_MILLIS));
-  return !error && data?.summary ? html`<${Notice} tone="critical" title=${data.summary}>${data.remedy}<//>` : null;
+  if (error || !data?.summary) return null;
+  return html`
+    <${Notice} tone="critical" title=${data.summary}>
+      You can still sign in, and see the members on the page Cluster. ${data.remedy}
+    <//>
+  `;
 }

@@ -26,6 +26,9 @@ final class EventSentences {
               "leader refuses connections, standing for election",
               "The leader {leader} refuses connections, so {self} stands for election."),
           entry(
+              "leader's disk stalls, standing for election",
+              "A disk of the leader {leader} stalls, so {self} stands for election."),
+          entry(
               "leadership handed over",
               "{self} has handed the leadership over to {to}, because {because}."),
           entry(

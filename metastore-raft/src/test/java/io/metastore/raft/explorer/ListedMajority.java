@@ -67,10 +67,12 @@ final class ListedMajority {
       return false;
     }
     stage.sleep(2 * Plan.ELECTION.toMillis());
+    // A removal whose request had timed out may have ended only now.
+    List<Member> earlier = before.stream().filter(voters::contains).toList();
     // Of two voters, the one that stays would need the new voter for its quorum.
-    if (before.size() > (learner ? 1 : 2)) {
-      Member leaving = dice.oneOf(before);
-      Member successor = dice.oneOf(before);
+    if (earlier.size() > (learner ? 1 : 2)) {
+      Member leaving = dice.oneOf(earlier);
+      Member successor = dice.oneOf(earlier);
       stage.tasks.fork(() -> operator.transferTo(successor));
       if (!expect(
           Invariant.SLOW_JOINER, leaving.name() + " is not removed", () -> remove(leaving))) {

@@ -77,6 +77,8 @@ final class BucketIT {
     s3.setFault(new LinkFault.None());
     Command verify = snapshot("verify", archive);
     assertEquals(0, verify.exitCode(), verify::toString);
+    assertTrue(
+        verify.output().contains("?" + archive.getRawQuery() + " reaches"), verify::toString);
     assertEquals("during the outage", restoredValue(archive));
   }
 

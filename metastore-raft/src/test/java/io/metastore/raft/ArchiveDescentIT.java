@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.metastore.api.file.FileTrees;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveChoice;
+import io.metastore.backup.archive.Promotion;
 import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.location.Location;
@@ -57,7 +58,7 @@ class ArchiveDescentIT {
           try {
             ArchiveChoice.in(Location.of(archive))
                 .choose(RestorePoint.NEWEST)
-                .filter(end -> end.logEnd().getRevision() == revision)
+                .filter(end -> end.log().end().getRevision() == revision)
                 .ifPresent(found::add);
             return !found.isEmpty();
           } catch (IOException notYet) {
@@ -163,7 +164,7 @@ class ArchiveDescentIT {
       awaitAlarm(cluster, true);
       ArchiveChoice choice = ArchiveChoice.in(Location.of(archive));
       assertThrows(BackupException.class, () -> choice.choose(RestorePoint.NEWEST));
-      var unused = choice.promote(cluster.node("n1").report().make().get().getUnchosenSeries());
+      Promotion.of(choice, cluster.node("n1").report().make().get().getUnchosenSeries()).write();
       assertNotEquals(first.series(), awaitChosen(revision).series());
       awaitAlarm(cluster, false);
       assertEquals("", cluster.node("n1").report().make().get().getUnchosenSeries());

@@ -5,11 +5,14 @@ import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.ArchiveSeries.Coverage;
+import io.metastore.backup.archive.Choice;
 import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.location.Location;
 import io.metastore.protocol.history.TypedTime;
+import io.metastore.tools.terminal.SafeText;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.net.URI;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -62,6 +65,27 @@ public final class ArchivePoint {
   }
 
   /**
+   * Chooses the series for a point, and warns if it lacks writes.
+   *
+   * @throws BackupException if a person must choose, after a comparison of the clusters is printed
+   */
+  public static Optional<Choice.Chosen> choose(
+      CommandSpec spec, Location archive, ArchiveChoice choice, RestorePoint point)
+      throws BackupException {
+    PrintWriter err = spec.commandLine().getErr();
+    Choice found = choice.find(point);
+    if (found instanceof Choice.Refused refused) {
+      new RivalClusters(archive, choice, refused.rivals(), point)
+          .lines()
+          .forEach(line -> err.println(SafeText.of(line)));
+      throw new BackupException(refused.reason());
+    }
+    Optional<Choice.Chosen> chosen = found.unlessRefused();
+    chosen.flatMap(Choice.Chosen::warning).ifPresent(lack -> err.println("Warning: " + lack));
+    return chosen;
+  }
+
+  /**
    * Returns the series of an archive from which a point is restored, and prints that choice.
    *
    * @throws ParameterException if there is none; the message says what there is
@@ -69,15 +93,19 @@ public final class ArchivePoint {
    */
   public static ArchiveSeries series(CommandSpec spec, Location archive, RestorePoint point)
       throws IOException {
-    Optional<SeriesSummary> chosen = ArchiveChoice.in(archive).choose(point);
-    if (chosen.isPresent()) {
-      spec.commandLine().getErr().println("Chosen series: " + chosen.get().text());
-      return chosen.get().series();
+    ArchiveChoice choice = ArchiveChoice.in(archive);
+    Optional<Choice.Chosen> found = choose(spec, archive, choice, point);
+    if (found.isPresent()) {
+      spec.commandLine().getErr().println("Chosen series: " + found.get().chosen().text());
+      return found.get().chosen().series();
     }
     StringJoiner known = new StringJoiner("; ");
     known.setEmptyValue("there is no complete snapshot in it");
-    for (ArchiveSeries series : ArchiveSeries.in(archive).reversed()) {
-      series.coverage().map(Coverage::text).ifPresent(known::add);
+    for (SeriesSummary one : choice.all().reversed()) {
+      if (one.revision() == 0) {
+        known.add(one.text());
+      }
+      one.coverage().map(Coverage::text).ifPresent(known::add);
     }
     throw new ParameterException(
         spec.commandLine(), archive + " does not have that point: " + known);

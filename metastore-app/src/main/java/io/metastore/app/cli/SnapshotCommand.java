@@ -1,6 +1,7 @@
 package io.metastore.app.cli;
 
 import io.metastore.backup.archive.ArchiveChoice;
+import io.metastore.backup.archive.Promotion;
 import io.metastore.backup.location.Location;
 import io.metastore.tools.ArchivePoint;
 import io.metastore.tools.operation.SnapshotVerifyCommand;
@@ -43,15 +44,20 @@ final class SnapshotCommand implements Runnable {
 
   @Command(
       mixinStandardHelpOptions = true,
-      description = "Make a series the main line of an archive, which restores follow.")
+      description =
+          "Make the cluster of a series the main line of an archive, which restores follow.")
   void promote(
       @Parameters(paramLabel = "<archive>", description = "Directory or s3://bucket/prefix.")
           String archive,
       @Parameters(paramLabel = "<series>", description = "Name of its directory.") String series)
       throws IOException {
     Location at = ArchivePoint.remote(spec, archive).orElseGet(() -> Location.of(Path.of(archive)));
-    String chosen = ArchiveChoice.in(at).promote(series).text();
-    spec.commandLine().getOut().println("Main line: " + chosen);
+    Promotion promotion = Promotion.of(ArchiveChoice.in(at), series);
+    promotion.write();
+    if (!series.contains(promotion.chosen().name())) {
+      spec.commandLine().getOut().println("The cluster of that series has gone on in a later one.");
+    }
+    spec.commandLine().getOut().println("Main line: " + promotion.chosen().text());
   }
 
   @Override

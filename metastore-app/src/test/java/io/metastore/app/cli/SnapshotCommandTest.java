@@ -12,6 +12,7 @@ import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.backup.BackupSink;
 import io.metastore.backup.BackupSource;
+import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.SeriesWriter;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.location.Location;
@@ -312,7 +313,8 @@ final class SnapshotCommandTest {
             1,
             start,
             archive,
-            LineDecision.getDefaultInstance())) {
+            LineDecision.getDefaultInstance(),
+            ArchiveChoice.in(Location.of(archive)).marks())) {
       return archive.resolve(writer.series().name());
     }
   }
@@ -331,7 +333,11 @@ final class SnapshotCommandTest {
     Path behind = withSnapshot(series(archive, 2000, 6));
     Path ahead = series(archive, otherBeganMillis, 50);
     String data = "--data-dir=" + temp.resolve("data");
-    assertRefused(DATA, ahead + " reaches revision 50", "snapshot", "restore", archive, data);
+    assertEquals(DATA, run("snapshot", "restore", archive, data), this::err);
+    assertTrue(
+        err().lines().anyMatch(line -> line.matches("[12] +main line .* 1 to 50")), this::err);
+    assertTrue(err().contains("metastore snapshot restore " + behind), this::err);
+    assertTrue(err().contains("promote " + archive + " " + ahead.getFileName()), this::err);
     assertEquals(0, run("snapshot", "restore", behind, data, "--storage=memory"), this::err);
     assertTrue(err().contains("Chosen series: " + behind), this::err);
     assertEquals(DATA, run("snapshot", "verify", archive), this::err);
@@ -343,7 +349,8 @@ final class SnapshotCommandTest {
     Path right = withSnapshot(series(archive, 1000, 6));
     Path wrong = series(archive, 2000, 50);
     String data = "--data-dir=" + temp.resolve("data");
-    assertRefused(DATA, "snapshot promote", "snapshot", "restore", archive, data);
+    assertEquals(DATA, run("snapshot", "restore", archive, data), this::err);
+    assertTrue(err().contains("snapshot promote"), this::err);
     assertRefused(DATA, "has no series other", "snapshot", "promote", archive, "other");
     assertRefused(DATA, right + " reaches", "snapshot", "promote", archive, "1970");
     assertRefused(DATA, "has no series", "snapshot", "promote", archive, right + " " + wrong);

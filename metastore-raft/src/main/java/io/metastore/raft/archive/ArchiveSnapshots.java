@@ -3,6 +3,7 @@ package io.metastore.raft.archive;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.backup.ColdFileException;
 import io.metastore.backup.BackupException;
+import io.metastore.backup.archive.ArchiveReader;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.SeriesFiles;
 import io.metastore.backup.archive.SeriesRetention;
@@ -154,8 +155,10 @@ final class ArchiveSnapshots implements SnapshotLayout {
   public boolean removeOld(Instant now) {
     try {
       BackupException damage = null;
-      boolean isMain = series == null || !series.decision().getSide();
-      for (SeriesSummary one : SeriesSummary.in(archive, true).reversed()) {
+      List<SeriesSummary> all = ArchiveReader.BRIEF.read(archive, ArchiveReader.Refusals.PASS_OVER);
+      boolean isMain =
+          all.stream().noneMatch(one -> one.series().equals(series) && one.decision().getSide());
+      for (SeriesSummary one : all.reversed()) {
         if (one.series().equals(series)
             || (isMain
                 && one.isOf(member.clusterId(), member.descent().getId())

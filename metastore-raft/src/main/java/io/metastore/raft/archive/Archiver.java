@@ -100,10 +100,13 @@ public final class Archiver {
 
     /** Returns the hash of an entry with commands; 0 if the log has none at that index. */
     long hash(long index) throws IOException {
+      return loggedHash(index).orElse(0L);
+    }
+
+    /** Returns the same, but empty if the log lacks that index. */
+    Optional<Long> loggedHash(long index) throws IOException {
       return log.read(index)
-          .filter(logged -> !logged.group().isEmpty())
-          .map(logged -> SeriesWriter.hash(logged.group()))
-          .orElse(0L);
+          .map(logged -> logged.group().isEmpty() ? 0L : SeriesWriter.hash(logged.group()));
     }
   }
 

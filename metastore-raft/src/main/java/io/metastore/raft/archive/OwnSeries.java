@@ -2,10 +2,14 @@ package io.metastore.raft.archive;
 
 import io.metastore.api.backup.BackupTarget;
 import io.metastore.backup.archive.ArchiveChoice;
+import io.metastore.backup.archive.ArchiveReader;
 import io.metastore.backup.archive.ArchiveSeries;
+import io.metastore.backup.archive.Choice;
 import io.metastore.backup.archive.Manifests;
+import io.metastore.backup.archive.MemberLog;
 import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.archive.SeriesWriter;
+import io.metastore.backup.archive.WriterRules;
 import io.metastore.backup.location.Location;
 import io.metastore.core.message.LineDecision;
 import io.metastore.core.message.LogPosition;
@@ -14,8 +18,11 @@ import io.metastore.protocol.logging.LogLine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +52,8 @@ final class OwnSeries {
   private @Nullable List<BackupTarget.Entry> seen;
   // True if a copy of the cluster has gone on with the series that this member was writing.
   private boolean displaced;
+  // True until the decision of the own series says that all other series have ended.
+  private boolean isUnsettled;
   private boolean isAwaitingEntry;
   private int looks;
   private int attemptsToBegin;
@@ -65,41 +74,44 @@ final class OwnSeries {
   @Nullable SeriesWriter open(StoreState state, long now) throws IOException {
     isAwaitingEntry = false;
     long hash = member.hash(state.appliedIndex());
-    List<ArchiveSeries> known = new ArrayList<>();
-    for (ArchiveSeries series : ArchiveSeries.of(archive, member.clusterId())) {
-      // The side branch of a copy may end with an entry of this log too, so it comes last.
-      known.add(series.decision().getSide() ? known.size() : 0, series);
+    Map<ArchiveSeries, IOException> refused = new HashMap<>();
+    // One reading for all that follows, because other members may begin a series meanwhile.
+    var choice = ArchiveChoice.of(ArchiveReader.WHOLE.read(archive, refused::put));
+    for (Map.Entry<ArchiveSeries, IOException> failure : refused.entrySet()) {
+      if (isOwn(failure.getKey())) {
+        throw failure.getValue();
+      }
     }
-    List<ArchiveSeries> behind = new ArrayList<>();
-    for (ArchiveSeries series : known) {
-      LogPosition end = series.complete().orElse(LogPosition.getDefaultInstance());
-      boolean forked = hasForked(series, end, Long.MAX_VALUE, member.leads());
-      // Only the entry tells: clusters that were restored from the same backup have the same id.
-      if (!forked && end.getHash() != 0 && member.hash(end.getIndex()) == end.getHash()) {
-        return new SeriesWriter(series, member.memberId(), end, member.temporary());
-      }
-      boolean ahead = end.getIndex() > state.appliedIndex();
-      if (ahead && !member.leads() && mayBeOwn(series.manifests())) {
-        return null;
-      } else if (!ahead && !forked) {
-        behind.add(series);
-      }
+    var known = choice.all().stream().filter(one -> isOwn(one.series())).toList();
+    MemberLog log = facts(state, known.stream().flatMap(one -> one.log().places()).toList());
+    Optional<SeriesSummary> found = WriterRules.continuable(choice, log);
+    if (found.isPresent()) {
+      LogPosition end = found.get().log().lastEntry();
+      return new SeriesWriter(found.get().series(), member.memberId(), end, member.temporary());
+    } else if (WriterRules.mustWait(choice, log)) {
+      return null;
     }
     isAwaitingEntry = (hash == 0 || !known.isEmpty()) && ++looks <= LOOKS_MAX * (hash == 0 ? 2 : 1);
     if (isAwaitingEntry) {
       return null;
     }
-    // A series that stays unreadable must not stop the backups.
-    var choice = ArchiveChoice.of(SeriesSummary.in(archive, ++attemptsToBegin > Archiver.PATIENCE));
-    long id = member.clusterId();
-    // Nothing tells a cluster from a copy that has displaced it, so both claim the main line.
-    var claim = LineDecision.getDefaultInstance();
-    var decision = displaced ? claim : choice.decide(id, member.descent(), behind);
+    // A stranger's series that stays unreadable must not stop the backups.
+    if (!refused.isEmpty() && ++attemptsToBegin <= Archiver.PATIENCE) {
+      throw refused.values().iterator().next();
+    }
+    var decision = displaced ? WriterRules.displaced() : WriterRules.decide(choice, log);
     var place = LogPosition.newBuilder().setIndex(state.appliedIndex()).setHash(hash);
     LogPosition start = place.setRevision(state.revision()).setTimeMillis(now).build();
     SeriesWriter begun =
         SeriesWriter.begin(
-            archive, id, member.descent(), member.memberId(), start, member.temporary(), decision);
+            archive,
+            log.clusterId(),
+            log.descent(),
+            log.memberId(),
+            start,
+            member.temporary(),
+            decision,
+            choice.marks());
     LogLine.at(LOG, known.isEmpty() ? Level.INFO : Level.WARN)
         .asEvent()
         .addKeyValue("name", member.name())
@@ -122,10 +134,13 @@ final class OwnSeries {
     looks = 0;
     long written = writer.complete().getIndex();
     LogPosition end = writer.series().partAfter(written).orElse(writer.complete());
-    displaced = hasForked(writer.series(), end, written, member.leads());
+    Map<Long, LogPosition> promises = writer.series().manifests().promises();
+    MemberLog log =
+        facts(state, Stream.concat(Stream.of(end), promises.values().stream()).toList());
+    displaced = log.isForkedBy(promises, end, written);
     if (displaced) {
       // Claim now, as this look may be the last. A leader that only lacks entries may be deposed.
-      if (hasForked(writer.series(), end, written, /* leads= */ false)) {
+      if (log.asFollower().isForkedBy(promises, end, written)) {
         looks = 2 * LOOKS_MAX;
         var unused = open(state, now);
       }
@@ -156,28 +171,23 @@ final class OwnSeries {
     return id == 0 || own == 0 || id == own;
   }
 
-  /**
-   * Returns true if a cluster on copies of the data directories has written into a series.
-   *
-   * @param end of the last part, whose writer may have crashed before its manifest
-   * @param written index up to which this member may have written it
-   */
-  private boolean hasForked(ArchiveSeries series, LogPosition end, long written, boolean leads)
-      throws IOException {
-    Map<Long, LogPosition> promises = series.manifests().promises();
-    promises.put(0L, end);
-    for (Map.Entry<Long, LogPosition> promise : promises.entrySet()) {
-      LogPosition at = promise.getValue();
-      long own = member.hash(at.getIndex());
-      // A leader's log has every entry that a member of its cluster has applied.
-      boolean applied = at.getIndex() <= member.views().state().appliedIndex();
-      boolean mustHave = applied ? own != 0 : leads;
-      if ((mustHave && at.getHash() != 0 && own != at.getHash())
-          || (promise.getKey() == member.memberId() && at.getIndex() > written)) {
-        return true;
-      }
+  private boolean isOwn(ArchiveSeries series) {
+    return series.clusterId() == member.clusterId();
+  }
+
+  /** Looks up some places of the archive in the member's log. */
+  private MemberLog facts(StoreState state, List<LogPosition> places) throws IOException {
+    Map<Long, Long> hashes = new HashMap<>();
+    for (LogPosition place : places) {
+      member.loggedHash(place.getIndex()).ifPresent(hash -> hashes.put(place.getIndex(), hash));
     }
-    return false;
+    return new MemberLog(
+        member.memberId(),
+        member.clusterId(),
+        member.descent(),
+        state.appliedIndex(),
+        member.leads(),
+        hashes);
   }
 
   /** Raises the alarm while a restore would not choose a series. */
@@ -188,14 +198,9 @@ final class OwnSeries {
         now.addAll(series.equals(own) ? List.of() : series.folder().list(Manifests.PREFIX));
       }
       boolean due = ++checks % CHECKS_PER_READING == 0;
-      if (due || !now.equals(seen) || alarm.isFailing(ArchiveAlarm.Work.HISTORY)) {
+      if (due || isUnsettled || !now.equals(seen) || alarm.isFailing(ArchiveAlarm.Work.HISTORY)) {
         seen = now;
-        ArchiveChoice choice = ArchiveChoice.in(archive);
-        boolean silent = true;
-        for (SeriesSummary end : choice.ends()) {
-          silent &= end.series().isSilentBeside(own, silence);
-        }
-        choice.review(own, silent);
+        review(own);
       }
       alarm.succeeded(ArchiveAlarm.Work.HISTORY);
     } catch (IOException e) {
@@ -203,6 +208,22 @@ final class OwnSeries {
         alarm.failed(ArchiveAlarm.Work.HISTORY, e);
       }
     }
+  }
+
+  private void review(ArchiveSeries series) throws IOException {
+    var choice = ArchiveChoice.of(ArchiveReader.BRIEF.read(archive));
+    SeriesSummary own = choice.series(series.name());
+    Optional<LineDecision> next =
+        WriterRules.review(choice, own, other -> other.isSilentBeside(own, silence));
+    if (next.isPresent()) {
+      series.record(next.get());
+      choice = choice.with(own, next.get());
+    }
+    Optional<Choice.Refused> obstacle = WriterRules.obstacle(choice, own);
+    if (obstacle.isPresent()) {
+      throw obstacle.get().exception();
+    }
+    isUnsettled = !choice.isSettledBeside(own);
   }
 
   /** Leaves the checks to the member that writes now. */

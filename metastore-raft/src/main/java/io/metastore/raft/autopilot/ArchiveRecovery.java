@@ -4,6 +4,7 @@ import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.backup.BackupTarget;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveChoice;
+import io.metastore.backup.archive.Choice;
 import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.location.Location;
@@ -100,7 +101,7 @@ final class ArchiveRecovery {
 
   private void restore() throws IOException, StartException {
     ArchiveChoice choice = ArchiveChoice.in(archive);
-    Optional<SeriesSummary> found = choice.choose(RestorePoint.NEWEST);
+    Optional<Choice.Chosen> found = choice.find(RestorePoint.NEWEST).unlessRefused();
     if (found.isEmpty()) {
       if (dataRequired) {
         throw new IOException(
@@ -116,20 +117,21 @@ final class ArchiveRecovery {
     long highest = 0;
     for (SeriesSummary one : choice.all()) {
       highest = Math.max(highest, one.revision());
-      Instant written = Instant.ofEpochMilli(one.logEnd().getTimeMillis());
+      Instant written = Instant.ofEpochMilli(one.log().end().getTimeMillis());
       if (Duration.between(written, Instant.now()).abs().compareTo(silence) < 0) {
         throw new IOException(
             "it was written within the last %d s, so its cluster may still run"
                 .formatted(silence.toSeconds()));
       }
     }
-    List<BackupTarget.Entry> files = found.get().series().folder().list();
+    SeriesSummary end = found.get().chosen();
+    List<BackupTarget.Entry> files = end.series().folder().list();
     Failure last = failure != null && failure.files().equals(files) ? failure : null;
     if (last != null && System.nanoTime() - last.nanos() < last.pauseNanos()) {
       throw new IOException(last.reason());
     }
     try {
-      restore(found.get(), highest - found.get().revision() + QuorumRecovery.REVISION_BUMP);
+      restore(found.get(), highest - end.revision() + QuorumRecovery.REVISION_BUMP);
     } catch (BackupException | StartException e) {
       // Damage stays, but a disk or a network may recover.
       long pause = last == null ? RETRY.toNanos() : 3 * last.pauseNanos();
@@ -144,7 +146,8 @@ final class ArchiveRecovery {
     }
   }
 
-  private void restore(SeriesSummary end, long bump) throws IOException, StartException {
+  private void restore(Choice.Chosen choice, long bump) throws IOException, StartException {
+    SeriesSummary end = choice.chosen();
     // A random token gives the member and the cluster new ids.
     var cluster =
         ClusterOptions.ofNew(options.cluster().initialCluster(), UUID.randomUUID().toString());
@@ -155,10 +158,9 @@ final class ArchiveRecovery {
         .log("no instance has data, so this one restores the archive");
     MemberRestore.Restored restored =
         MemberRestore.of(options, cluster).recover(end.series(), bump);
-    LogLine.warn(LOG)
-        .asEvent()
-        .addKeyValue("name", options.member().name())
-        .addKeyValue("data-until", Instant.ofEpochMilli(end.mark().getEnd().getTimeMillis()))
+    LogLine line = LogLine.warn(LOG).asEvent().addKeyValue("name", options.member().name());
+    choice.lost().ifPresent(lost -> line.addKeyValue("lost-series", lost.text()));
+    line.addKeyValue("data-until", Instant.ofEpochMilli(end.mark().getEnd().getTimeMillis()))
         .addKeyValue("archived-revision", restored.revision() - bump)
         .addKeyValue("revision", restored.revision())
         .log("this instance has restored the cluster from its archive; later writes are lost");

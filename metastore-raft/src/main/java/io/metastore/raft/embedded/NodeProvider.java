@@ -12,6 +12,7 @@ import io.metastore.api.error.RefusedException;
 import io.metastore.api.net.Urls;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.backup.archive.ArchiveChoice;
+import io.metastore.backup.archive.Choice;
 import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.location.Location;
@@ -114,11 +115,14 @@ public final class NodeProvider implements EmbeddedProvider {
   private static MemberRestore.Restored restore(MemberRestore member, Path backup, long bump)
       throws IOException, StartException {
     if (Files.isDirectory(backup)) {
-      SeriesSummary end =
+      Choice.Chosen choice =
           ArchiveChoice.in(Location.of(backup))
-              .choose(RestorePoint.NEWEST)
+              .find(RestorePoint.NEWEST)
+              .unlessRefused()
               .orElseThrow(() -> new IOException("the directory has no archive"));
+      SeriesSummary end = choice.chosen();
       LoggerFactory.getLogger(NodeProvider.class).info("chosen series: {}", end.text());
+      choice.warning().ifPresent(LoggerFactory.getLogger(NodeProvider.class)::warn);
       return member.run(end.series(), RestorePoint.NEWEST, bump);
     }
     try (SnapshotFile snapshot = SnapshotFile.open(backup, true)) {

@@ -10,8 +10,10 @@ import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveSeries;
+import io.metastore.backup.archive.MemberLog;
 import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.archive.SeriesWriter;
+import io.metastore.backup.archive.WriterRules;
 import io.metastore.backup.location.Location;
 import io.metastore.core.apply.Commit;
 import io.metastore.core.apply.EntryCodec;
@@ -212,18 +214,22 @@ final class ArchiveHandoverTest {
     Location at = Location.of(archive);
     SeriesSummary first = ArchiveChoice.in(at).all().getFirst();
     Descent descent = StoredDescent.after(1, Descent.getDefaultInstance(), 2).build();
-    LineDecision decision = ArchiveChoice.in(at).decide(2, descent, List.of());
+    LineDecision decision =
+        WriterRules.decide(ArchiveChoice.in(at), new MemberLog(1, 2, descent, 1, true, Map.of()));
     var alarm = new ArchiveAlarm("n1", NodeMetrics.NONE);
     var member = new Archiver.Source("n1", 2, 1, temp, any -> Optional.empty(), store, () -> 1);
     var own = new OwnSeries(at, member, alarm, Duration.ofSeconds(3));
-    try (var restored = SeriesWriter.begin(at, 2, descent, 1, first.logEnd(), temp, decision)) {
+    try (var restored =
+        SeriesWriter.begin(
+            at, 2, descent, 1, first.log().end(), temp, decision, List.of(first.mark()))) {
       for (int days : List.of(2, 4)) {
         FileTime written = FileTime.from(Instant.now().minus(Duration.ofDays(days)));
         for (String file : first.series().files().entries().keySet()) {
           Files.setLastModifiedTime(archive.resolve(first.series().name()).resolve(file), written);
         }
         own.check(restored.series());
-        assertEquals(days < 3, restored.series().decision().getSide());
+        assertEquals(
+            days < 3, ArchiveChoice.in(at).series(restored.series().name()).decision().getSide());
         assertEquals(days < 3, alarm.isFailing(ArchiveAlarm.Work.HISTORY));
       }
     }
@@ -254,7 +260,14 @@ final class ArchiveHandoverTest {
     ArchiveSeries next;
     try (var writer =
         SeriesWriter.begin(
-            at, 2, Descent.getDefaultInstance(), 1, first.logEnd(), temp, replaces)) {
+            at,
+            2,
+            Descent.getDefaultInstance(),
+            1,
+            first.log().end(),
+            temp,
+            replaces,
+            List.of(first.mark()))) {
       next = writer.series();
     }
     var alarm = new ArchiveAlarm("n1", NodeMetrics.NONE);

@@ -8,8 +8,10 @@ import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveSeries;
+import io.metastore.backup.archive.MemberLog;
 import io.metastore.backup.archive.SeriesSnapshots;
 import io.metastore.backup.archive.SeriesWriter;
+import io.metastore.backup.archive.WriterRules;
 import io.metastore.backup.location.Location;
 import io.metastore.core.apply.LocalProposals;
 import io.metastore.core.apply.StateMachine;
@@ -66,8 +68,11 @@ final class ArchiveSnapshotsTest {
         LogPosition.newBuilder().setIndex(firstIndex).setRevision(1).setTimeMillis(millis[0]);
     Location folder = Location.of(archive);
     Descent descent = Descent.getDefaultInstance();
-    LineDecision decision = ArchiveChoice.in(folder).decide(1, descent, ArchiveSeries.in(folder));
-    try (var log = SeriesWriter.begin(folder, 1, descent, 1, start.build(), temp, decision)) {
+    ArchiveChoice choice = ArchiveChoice.in(folder);
+    LineDecision decision =
+        WriterRules.decide(choice, new MemberLog(1, 1, descent, firstIndex, true, Map.of()));
+    try (var log =
+        SeriesWriter.begin(folder, 1, descent, 1, start.build(), temp, decision, choice.marks())) {
       for (int i = 0; i < millis.length; i++) {
         var header =
             BackupHeader.newBuilder()

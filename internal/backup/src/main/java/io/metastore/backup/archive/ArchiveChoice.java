@@ -2,18 +2,16 @@ package io.metastore.backup.archive;
 
 import io.metastore.backup.BackupException;
 import io.metastore.backup.location.Location;
-import io.metastore.core.message.Descent;
 import io.metastore.core.message.LineDecision;
 import io.metastore.core.message.SeriesMark;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Main line of an archive. The writer of a series decides whether it continues that line, and a
- * restore follows those decisions (ADR 99).
+ * The clusters of an archive, and its main line, from one reading (ADR 35). Immutable; only {@link
+ * #in} reads files.
  *
  * <pre>
  *   A ──────┬────────────       B is a side branch, because A was still written
@@ -21,144 +19,135 @@ import java.util.function.Predicate;
  *                      └─── C ───    replaces A. If A is written again, a person must choose
  * </pre>
  *
- * @param line all series except the side branches
- * @param ends those of the line that no other one replaces
+ * @param ends the clusters that claim the main line, and that no other one has replaced
  */
 public record ArchiveChoice(
-    List<SeriesSummary> all, List<SeriesSummary> line, List<SeriesSummary> ends) {
-  private static final Predicate<SeriesSummary> CLAIMS = one -> !one.decision().getSide();
+    List<SeriesSummary> all, List<ArchivedCluster> clusters, List<ArchivedCluster> ends) {
 
   /** Reads an archive, or one series that a person has named. */
   public static ArchiveChoice in(Location archive) throws IOException {
-    return of(SeriesSummary.in(archive, /* lenient= */ false));
+    return of(ArchiveReader.WHOLE.read(archive));
   }
 
-  /** Finds the main line among some series. */
-  public static ArchiveChoice of(List<SeriesSummary> all) throws IOException {
+  /** Finds the clusters and the main line among some series. */
+  public static ArchiveChoice of(List<SeriesSummary> all) {
+    List<ArchivedCluster> clusters = ArchivedCluster.among(all);
     // A cluster that never had a key does not count beside one with data.
-    var counted = preferring(all, one -> one.revision() != 1 || one.decision().getByPerson());
+    boolean hasData =
+        clusters.stream().anyMatch(one -> one.hasKeys() && one.role() != SeriesRole.DEMOTED);
+    var counted =
+        where(clusters, one -> !hasData || one.hasKeys() || one.role() == SeriesRole.PROMOTED);
+    var claims = where(counted, one -> one.role().claims());
+    var ends =
+        where(
+            claims,
+            old -> claims.stream().noneMatch(one -> !one.equals(old) && one.replaces(old.last())));
     // If a person has named a side branch, or has removed the main line, nothing else is left.
-    var line = preferring(counted, CLAIMS);
-    List<SeriesSummary> ends = new ArrayList<>(line);
-    for (SeriesSummary next : line.reversed()) {
-      for (SeriesSummary old : List.copyOf(ends)) {
-        if (!next.equals(old) && next.replaces(old)) {
-          ends.remove(old);
-        }
-      }
-    }
-    return new ArchiveChoice(all, line, ends);
+    return new ArchiveChoice(List.copyOf(all), clusters, claims.isEmpty() ? counted : ends);
   }
 
-  private static List<SeriesSummary> preferring(
-      List<SeriesSummary> all, Predicate<SeriesSummary> wanted) {
-    return all.stream().anyMatch(wanted) ? all.stream().filter(wanted).toList() : all;
+  /** Returns the archive after a series has got another decision. */
+  public ArchiveChoice with(SeriesSummary series, LineDecision decision) {
+    return of(
+        all.stream().map(one -> one.equals(series) ? one.withDecision(decision) : one).toList());
   }
 
-  /**
-   * Decides about a new series.
-   *
-   * @param behind series with the cluster's id that have no entry which it is known to lack
-   */
-  public LineDecision decide(long clusterId, Descent descent, List<ArchiveSeries> behind) {
-    Predicate<SeriesSummary> isOwn = one -> one.isOf(clusterId, descent.getId());
-    var own = line.stream().filter(isOwn).map(SeriesSummary::series).toList();
-    var decision = LineDecision.newBuilder();
-    if (!own.isEmpty() && behind.containsAll(own)) {
-      decision.addAllSilent(marks(CLAIMS.and(isOwn.or(one -> !ends.contains(one)))));
-    } else if (line.stream().allMatch(one -> one.revision() == 1)) {
-      decision.addAllSilent(marks(CLAIMS));
-    } else {
-      boolean restored = descent.getAncestorsCount() > 0;
-      decision.setCandidate(restored && all.stream().filter(isOwn).allMatch(this::isCandidate));
-      decision.setSide(true).addAllSilent(marks(ends::contains));
-    }
-    return decision.build();
+  static List<ArchivedCluster> where(List<ArchivedCluster> all, Predicate<ArchivedCluster> wanted) {
+    return all.stream().filter(wanted).toList();
   }
 
-  /** Returns true for a restored cluster since whose start nobody has written the main line. */
-  private boolean isCandidate(SeriesSummary one) {
-    return one.decision().getCandidate()
-        && one.decision().getSilentList().containsAll(marks(ends::contains));
+  /** Returns how far each series has come. */
+  public List<SeriesMark> marks() {
+    return all.stream().map(SeriesSummary::mark).toList();
   }
 
   /**
-   * Records what the writer of a series finds later.
+   * Returns the series with a name.
    *
-   * @param silent true if the writers of all ends have fallen silent
-   * @throws BackupException if a restore would not choose that series, once it has a snapshot
+   * @throws BackupException if the archive lacks it
    */
-  public void review(ArchiveSeries series, boolean silent) throws IOException {
-    SeriesSummary own = named(series.name());
-    var next = LineDecision.newBuilder();
-    if (line.contains(own) ? own.decision().getSide() : silent && isCandidate(own)) {
-      series.record(own.decision(), next.addAllSilent(marks(CLAIMS)));
-    } else if (!line.contains(own) || !end().equals(own)) {
-      if (!line.contains(own) && silent && !own.decision().getByPerson() && !outlasts(own)) {
-        series.record(own.decision(), next.setSide(true).addAllSilent(marks(ends::contains)));
-      }
-      throw refusal(series.name() + " is a side branch; the main line ends with", ends);
+  public SeriesSummary series(String name) throws BackupException {
+    var found = all.stream().filter(one -> name.contains(one.name())).toList();
+    if (found.size() != 1) {
+      List<String> listed =
+          (found.isEmpty() ? all : found).stream().map(SeriesSummary::text).toList();
+      throw new BackupException(
+          "the archive has no series " + name + ". It has: " + String.join("; ", listed));
     }
+    return found.getFirst();
   }
 
-  /** Makes a series the end of the main line, and its rivals side branches. */
-  public SeriesSummary promote(String name) throws IOException {
-    SeriesSummary chosen = named(name);
-    if (chosen.series().folder().path().isEmpty()) {
-      throw new BackupException("give the whole archive first, not the directory of one series");
-    }
-    List<SeriesSummary> forks = forks(chosen);
-    List<SeriesSummary> lineage = all.stream().filter(chosen::comesFrom).toList();
-    List<SeriesSummary> rivals = new ArrayList<>();
-    for (SeriesSummary one : all) {
-      if (!line.contains(one)
-          || ends.contains(one)
-          || forks.contains(one)
-          || one.replaces(chosen)
-          || (!lineage.contains(one) && lineage.stream().anyMatch(one::beganAfter))) {
-        rivals.add(one);
-      }
-    }
-    rivals.remove(chosen);
-    // In this order, an interruption leaves a doubt, at least until a rival writes again.
-    var earlier = marks(one -> !one.equals(chosen) && !rivals.contains(one));
-    var decision = LineDecision.newBuilder().setByPerson(true);
-    chosen.series().record(chosen.decision(), decision.clone().addAllSilent(earlier));
-    decision.setSide(true).addAllSilent(marks(one -> line.contains(one) && !one.equals(chosen)));
-    for (SeriesSummary rival : rivals) {
-      rival.series().record(rival.decision(), decision);
-    }
-    return chosen;
+  /** Returns true if a series of the main line has a mark of this one, which still holds. */
+  boolean isSettled(SeriesSummary one) {
+    return clusters.stream().anyMatch(cluster -> cluster.replaces(one));
   }
 
-  private List<SeriesMark> marks(Predicate<SeriesSummary> wanted) {
-    return all.stream().filter(wanted).map(SeriesSummary::mark).toList();
+  /** Returns true if the main line has recorded the end of all series except one. */
+  public boolean isSettledBeside(SeriesSummary own) {
+    return all.stream().allMatch(one -> one.name().equals(own.name()) || isSettled(one));
   }
 
-  private SeriesSummary named(String name) throws BackupException {
-    var found = all.stream().filter(one -> name.contains(one.series().name())).toList();
-    return only(found, "the archive has no series " + name + ". It has");
+  /** Returns true for a side branch that has gone on after an end of the main line. */
+  boolean outlasts(ArchivedCluster side) {
+    return (side.role() == SeriesRole.SIDE || side.role() == SeriesRole.CANDIDATE)
+        && !isSettled(side.last())
+        && ends.stream().anyMatch(end -> !end.equals(side) && side.hasOutlived(end.last()));
   }
 
-  /** Returns true for a side branch that has outlasted an end of the main line. */
-  private boolean outlasts(SeriesSummary one) {
-    return one.decision().getSide()
-        && marks(ends::contains).stream().anyMatch(one.decision().getSilentList()::contains);
+  /** Returns true if restores of earlier points may take a cluster. */
+  public boolean isOnMainLine(ArchivedCluster cluster) {
+    return ends.contains(cluster) || isKnownToClaim(cluster) || isAncestor(cluster);
   }
 
-  /** Returns the last series of a cluster and of its copies, if they claim the same history. */
-  private List<SeriesSummary> forks(SeriesSummary one) throws IOException {
-    var last = of(line.stream().filter(one::sharesHistory).toList()).ends();
-    return last.size() > 1 ? last : List.of();
+  private static boolean isKnownToClaim(ArchivedCluster cluster) {
+    return cluster.role().claims() && cluster.role() != SeriesRole.UNKNOWN;
   }
 
-  private SeriesSummary end() throws BackupException {
-    var found = all.stream().filter(one -> ends.contains(one) || (outlasts(one) && differs(one)));
-    return only(found.toList(), "the main line of the archive is in doubt");
+  /** An ancestor is replaced, and never a side branch. But its copies have its ids too. */
+  private boolean isAncestor(ArchivedCluster cluster) {
+    return mayBeAnAncestor(cluster)
+        && (cluster.role().claims() || cluster.wasMainLine() || !mayBeACopy(cluster));
   }
 
-  private boolean differs(SeriesSummary side) {
-    return side.revision() != 1 && ends.stream().noneMatch(side::isUnchangedRestoreOf);
+  /** Of the clusters with the ids of an ancestor, one that has been the main line comes first. */
+  boolean mayBeAnAncestor(ArchivedCluster cluster) {
+    return clusters.stream().anyMatch(one -> isKnownToClaim(one) && one.descendsFrom(cluster))
+        && where(clusters, one -> !one.equals(cluster) && one.sharesHistory(cluster)).stream()
+            .noneMatch(one -> one.role().claims() || one.wasMainLine());
+  }
+
+  /** The series of the original may have been deleted. Its name still has the cluster id. */
+  private boolean mayBeACopy(ArchivedCluster cluster) {
+    String id = "-" + SeriesFiles.suffix(cluster.last().series().clusterId()) + "-";
+    return where(clusters, cluster::sharesHistory).size() > 1
+        || cluster.series().getLast().origin().getSeenList().stream()
+            .map(SeriesMark::getName)
+            .filter(name -> name.contains(id))
+            .anyMatch(name -> all.stream().noneMatch(one -> one.name().equals(name)));
+  }
+
+  /**
+   * Returns the refusal of an unfinished promotion. A series that a person names is not refused.
+   */
+  Optional<Choice.Refused> promotion() {
+    return all.stream()
+        .filter(one -> one.role() == SeriesRole.PROMOTING && all.size() > 1)
+        .findFirst()
+        .map(
+            one ->
+                new Choice.Refused(
+                    "the promotion of " + one.name() + " has not ended; repeat it", clusters));
+  }
+
+  /** Chooses the series for a point. */
+  public Choice find(RestorePoint point) {
+    return promotion()
+        .map(Choice.class::cast)
+        .orElseGet(
+            () ->
+                point.equals(RestorePoint.NEWEST)
+                    ? new NewestData(this).find()
+                    : new EarlierPoint(this, point).find());
   }
 
   /**
@@ -166,65 +155,16 @@ public record ArchiveChoice(
    *
    * @throws BackupException if a person must choose; the message lists the candidates
    */
-  public Optional<SeriesSummary> choose(RestorePoint point) throws IOException {
-    if (!point.equals(RestorePoint.NEWEST)) {
-      return chooseEarlier(point);
-    }
-    if (all.stream().noneMatch(one -> one.hasSnapshot() || one.revision() != 1)) {
-      return Optional.empty();
-    }
-    SeriesSummary end = end();
-    for (SeriesSummary one : end.hasSnapshot() ? List.of(end) : line.reversed()) {
-      // A cluster may be lost before its first snapshot, and before its first write.
-      boolean equal = end.sharesHistory(one) && end.revision() == one.revision();
-      if (one.hasSnapshot() && (equal || end.isUnchangedRestoreOf(one))) {
-        return Optional.of(one);
-      }
-    }
-    throw refusal("the newest data have no snapshot that can be read", all);
+  public Optional<SeriesSummary> choose(RestorePoint point) throws BackupException {
+    return find(point).unlessRefused().map(Choice.Chosen::chosen);
   }
 
-  private Optional<SeriesSummary> chooseEarlier(RestorePoint point) throws IOException {
-    List<SeriesSummary> having = new ArrayList<>();
-    for (SeriesSummary one : all) {
-      if (one.series().coverage().filter(range -> range.contains(point)).isPresent()) {
-        having.add(one);
-      }
-    }
-    if (having.isEmpty()) {
-      return Optional.empty();
-    } else if (having.stream().noneMatch(line::contains)) {
-      throw refusal("only a side branch has that point", having);
-    }
-    having.removeIf(one -> !line.contains(one) && !outlasts(one));
-    List<SeriesSummary> different = new ArrayList<>(having);
-    for (SeriesSummary main : having.stream().filter(line::contains).toList()) {
-      for (SeriesSummary one : having) {
-        if (main.continues(one) || one.inherits(point.revision(), main, point.revision())) {
-          different.remove(one);
-        }
-      }
-    }
-    line.stream().filter(one -> one.hasLost(point.revision(), having)).forEach(different::add);
-    SeriesSummary chosen = only(different, "more than one cluster has that point");
-    if (!forks(chosen).isEmpty()) {
-      throw refusal("a copy of the cluster may have written that point", forks(chosen));
-    }
-    return Optional.of(chosen);
-  }
-
-  private SeriesSummary only(List<SeriesSummary> found, String otherwise) throws BackupException {
-    if (found.size() != 1) {
-      throw refusal(otherwise, found.isEmpty() ? all : found);
-    }
-    return found.getFirst();
-  }
-
-  private static BackupException refusal(String reason, List<SeriesSummary> candidates) {
-    return new BackupException(
-        reason
-            + ": "
-            + String.join("; ", candidates.stream().map(SeriesSummary::text).toList())
-            + ". Give `metastore snapshot restore` the directory of the right series, or choose the main line with `metastore snapshot promote`");
+  /** Returns true if a plain restore gives the same series without this one. */
+  public boolean canSpare(SeriesSummary one) {
+    Choice now = find(RestorePoint.NEWEST);
+    var others = all.stream().filter(other -> !other.name().equals(one.name())).toList();
+    return ends.stream().noneMatch(end -> end.isLast(one))
+        && now.series().isPresent()
+        && now.equals(of(others).find(RestorePoint.NEWEST));
   }
 }

@@ -11,7 +11,6 @@ import io.metastore.core.message.LogPieceHeader;
 import io.metastore.core.message.LogPosition;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -44,6 +43,16 @@ public record ArchiveSeries(Location folder, String name, long clusterId) {
    * @param from place of the oldest snapshot
    */
   public record Coverage(LogPosition from, LogPosition to) {
+    /** Returns the range of some snapshots and the end of their log; empty without a snapshot. */
+    static Optional<Coverage> of(List<LogPosition> snapshots, LogPosition logEnd) {
+      if (snapshots.isEmpty()) {
+        return Optional.empty();
+      }
+      LogPosition last = snapshots.getLast();
+      return Optional.of(
+          new Coverage(snapshots.getFirst(), LATER.compare(logEnd, last) > 0 ? logEnd : last));
+    }
+
     /**
      * Returns true if a point is covered. If the clock has gone back to before the beginning, only
      * a restore can tell whether a later time is covered.
@@ -124,26 +133,33 @@ public record ArchiveSeries(Location folder, String name, long clusterId) {
     return Manifests.of(this);
   }
 
-  /** Returns the newest decision. An unreadable one claims the main line, and replaces nothing. */
-  public LineDecision decision() throws IOException {
+  /** The newest decision. If it is damaged or in cold storage, only its number is known. */
+  record StoredDecision(LineDecision decision, boolean isReadable) {}
+
+  StoredDecision storedDecision() throws IOException {
     List<String> names = new ArrayList<>(files(DECISION).entries().keySet());
     names.removeIf(file -> !file.matches(DECISION + "0\\d{9}-(member|person)"));
+    if (names.isEmpty()) {
+      return new StoredDecision(LineDecision.getDefaultInstance(), true);
+    }
     try {
-      return names.isEmpty()
-          ? LineDecision.getDefaultInstance()
-          : LogPiece.read(folder.resolve(names.getLast()), entry -> {}).header().getDecision();
+      LogPiece file = LogPiece.read(folder.resolve(names.getLast()), entry -> {});
+      return new StoredDecision(file.header().getDecision(), true);
     } catch (BackupException | ColdFileException unreadable) {
       int number = Integer.parseInt(names.getLast().replaceAll("\\D", ""));
-      return LineDecision.newBuilder().setNumber(number).build();
+      return new StoredDecision(LineDecision.newBuilder().setNumber(number).build(), false);
     }
   }
 
-  /** Adds the decision after another one. Of two at the same time, that of a person sorts last. */
-  void record(LineDecision last, LineDecision.Builder next) throws IOException {
-    String author = next.getByPerson() ? "person" : "member";
+  /** Adds a decision of a member. Of two with the same number, that of a person counts. */
+  public void record(LineDecision decision) throws IOException {
+    record(decision, "member");
+  }
+
+  void record(LineDecision decision, String author) throws IOException {
     Manifests.write(
-        folder.resolve("%s%010d-%s".formatted(DECISION, last.getNumber() + 1, author)),
-        LogPieceHeader.newBuilder().setDecision(next.setNumber(last.getNumber() + 1)),
+        folder.resolve("%s%010d-%s".formatted(DECISION, decision.getNumber(), author)),
+        LogPieceHeader.newBuilder().setDecision(decision),
         LogPosition.getDefaultInstance());
   }
 
@@ -161,7 +177,7 @@ public record ArchiveSeries(Location folder, String name, long clusterId) {
     return lastPart("log-%019d-".formatted(index + 1), index);
   }
 
-  private Optional<LogPosition> lastPart(String prefix, long beyond) throws IOException {
+  Optional<LogPosition> lastPart(String prefix, long beyond) throws IOException {
     var last = files(prefix).pieces().stream().max(Comparator.comparingLong(part -> part.last()));
     try {
       return last.isEmpty() || last.get().last() <= beyond
@@ -170,18 +186,6 @@ public record ArchiveSeries(Location folder, String name, long clusterId) {
     } catch (BackupException | NoSuchFileException halfWrittenOrRemoved) {
       return Optional.empty();
     }
-  }
-
-  /** Returns true if a manifest is overdue. A series that was just written gives the time. */
-  public boolean isSilentBeside(ArchiveSeries running, Duration least) throws IOException {
-    long millis = Math.abs(running.writtenMillis() - writtenMillis());
-    var headers = manifests().intact().values().stream().map(LogPiece::header);
-    return millis > least.toMillis() && headers.allMatch(one -> millis > one.getSilenceMillis());
-  }
-
-  private long writtenMillis() throws IOException {
-    var files = folder.list(Manifests.PREFIX).stream();
-    return files.mapToLong(file -> file.modified().toEpochMilli()).max().orElse(0);
   }
 
   /** Describes a gap in the log after an entry, at which the store has a revision. */
@@ -212,12 +216,7 @@ public record ArchiveSeries(Location folder, String name, long clusterId) {
 
   /** Returns what can be restored, by the manifests; empty if there is no snapshot yet. */
   public Optional<Coverage> coverage() throws IOException {
-    List<LogPosition> snapshots = files("snapshot-").places();
-    if (snapshots.isEmpty()) {
-      return Optional.empty();
-    }
-    LogPosition last = snapshots.getLast();
-    LogPosition end = complete().filter(at -> LATER.compare(at, last) > 0).orElse(last);
-    return Optional.of(new Coverage(snapshots.getFirst(), end));
+    return Coverage.of(
+        files("snapshot-").places(), complete().orElse(LogPosition.getDefaultInstance()));
   }
 }

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,8 +29,15 @@ import org.slf4j.LoggerFactory;
  * @param files all of them, the oldest first
  * @param intact contents of the newest ones, and of those of earlier releases
  * @param faults one line for each of those that is damaged
+ * @param cold the newest one that is not damaged, if it is in cold storage
+ * @param writtenMillis time at which the last one was written, by the target's clock
  */
-public record Manifests(List<Location> files, Map<Location, LogPiece> intact, List<String> faults) {
+public record Manifests(
+    List<Location> files,
+    Map<Location, LogPiece> intact,
+    List<String> faults,
+    Optional<Location> cold,
+    long writtenMillis) {
   /** Beginning of their names. */
   public static final String PREFIX = "manifest-";
 
@@ -43,7 +51,7 @@ public record Manifests(List<Location> files, Map<Location, LogPiece> intact, Li
   static Manifests of(ArchiveSeries series) throws IOException {
     for (int listings = 1; ; listings++) {
       try {
-        return read(series.files(PREFIX).manifests());
+        return read(series.files(PREFIX));
       } catch (NoSuchFileException superseded) {
         if (listings == LISTINGS_MAX) {
           throw superseded;
@@ -52,23 +60,68 @@ public record Manifests(List<Location> files, Map<Location, LogPiece> intact, Li
     }
   }
 
-  private static Manifests read(List<Location> files) throws IOException {
+  private static Manifests read(SeriesFiles listed) throws IOException {
+    List<Location> files = listed.manifests();
+    Optional<Location> cold = Optional.empty();
     Map<Location, LogPiece> intact = new LinkedHashMap<>();
     List<String> faults = new ArrayList<>();
     for (Location file : files.reversed()) {
       try {
-        if (intact.size() < READ_MAX || SeriesFiles.seconds(file) == 0) {
+        if ((intact.size() < READ_MAX && cold.isEmpty()) || SeriesFiles.seconds(file) == 0) {
           intact.put(file, LogPiece.read(file, entry -> {}));
         }
       } catch (BackupException e) {
         faults.add(String.valueOf(e.getMessage()));
-      } catch (NoSuchFileException | ColdFileException e) {
+      } catch (ColdFileException e) {
+        cold = cold.isEmpty() && intact.isEmpty() ? Optional.of(file) : cold;
+      } catch (NoSuchFileException e) {
         if (intact.isEmpty()) {
           throw e;
         }
       }
     }
-    return new Manifests(files, intact, faults);
+    long writtenMillis =
+        files.stream()
+            .map(file -> Objects.requireNonNull(listed.entries().get(file.name())))
+            .mapToLong(entry -> entry.modified().toEpochMilli())
+            .max()
+            .orElse(0);
+    return new Manifests(files, intact, faults, cold, writtenMillis);
+  }
+
+  boolean isReadable() {
+    return faults.isEmpty() && !isCold();
+  }
+
+  boolean isCold() {
+    return cold.isPresent();
+  }
+
+  /**
+   * Returns these manifests, for a caller that needs the end of the log.
+   *
+   * @throws ColdFileException if the newest one is in cold storage
+   */
+  public Manifests warm() throws ColdFileException {
+    if (cold.isPresent()) {
+      throw new ColdFileException(cold.get().toString());
+    }
+    return this;
+  }
+
+  /** Returns true if all manifests say that the first snapshot is not complete yet. */
+  boolean awaitsSnapshot() {
+    return isReadable()
+        && !intact.isEmpty()
+        && intact.values().stream().allMatch(one -> one.header().getAwaitsSnapshot());
+  }
+
+  /** Returns the longest time within which a writer has promised its next manifest. */
+  long silenceMillis() {
+    return intact.values().stream()
+        .mapToLong(one -> one.header().getSilenceMillis())
+        .max()
+        .orElse(0);
   }
 
   static void write(Location file, LogPieceHeader.Builder header, LogPosition end)

@@ -1,5 +1,6 @@
 package io.metastore.backup.archive;
 
+import io.metastore.api.backup.ColdFileException;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveSeries.Coverage;
 import io.metastore.backup.file.LogPiece;
@@ -21,14 +22,24 @@ import java.util.Optional;
  *     series is written, its newest snapshot may be ahead of the log and be an interval of its own
  * @param faults one line for each damaged file, for each gap in the log, and for a log without a
  *     snapshot or a manifest
+ * @param isOnlyCold true if some files are in cold storage, and all others are intact
  */
-public record SeriesCheck(List<Coverage> intervals, List<String> faults) {
+public record SeriesCheck(List<Coverage> intervals, List<String> faults, boolean isOnlyCold) {
   /** Number of new attempts after the retention has replaced all snapshots. */
   private static final int REPEATS_MAX = 3;
 
   public SeriesCheck {
     intervals = List.copyOf(intervals);
     faults = List.copyOf(faults);
+  }
+
+  /** Returns true if the series has a snapshot, and no fault. */
+  public boolean isWhole() {
+    return faults.isEmpty() && !intervals.isEmpty();
+  }
+
+  private static boolean isCold(IOException e) {
+    return e instanceof ColdFileException || e.getCause() instanceof ColdFileException;
   }
 
   /** Reads a series through. Files that the retention removes meanwhile do not count. */
@@ -38,23 +49,23 @@ public record SeriesCheck(List<Coverage> intervals, List<String> faults) {
 
   private static SeriesCheck of(ArchiveSeries series, int repeats) throws IOException {
     // Before the files are listed, because a running member adds files, and then promises them.
-    LogPosition promised = series.complete().orElse(LogPosition.getDefaultInstance());
+    LogPosition promised = promised(series);
     SeriesFiles listed = series.files();
-    Map<String, String> damage = new LinkedHashMap<>();
+    Map<String, IOException> damage = new LinkedHashMap<>();
     Map<SeriesFiles.Piece, LogPosition> ends = new HashMap<>();
     for (SeriesFiles.Piece piece : listed.pieces()) {
       try {
         ends.put(piece, LogPiece.read(piece.path(), entry -> {}).end());
-      } catch (BackupException | NoSuchFileException e) {
-        damage.put(piece.path().name(), String.valueOf(e.getMessage()));
+      } catch (BackupException | NoSuchFileException | ColdFileException e) {
+        damage.put(piece.path().name(), e);
       }
     }
     Map<SeriesFiles.Snapshot, LogPosition> starts = new LinkedHashMap<>();
     for (SeriesFiles.Snapshot snapshot : listed.snapshots()) {
       try {
         starts.put(snapshot, SeriesFiles.place(snapshot.intact()));
-      } catch (BackupException | NoSuchFileException e) {
-        damage.put(snapshot.path().name(), String.valueOf(e.getMessage()));
+      } catch (BackupException | NoSuchFileException | ColdFileException e) {
+        damage.put(snapshot.path().name(), e);
       }
     }
     SeriesFiles left = series.files();
@@ -65,8 +76,16 @@ public record SeriesCheck(List<Coverage> intervals, List<String> faults) {
     }
     damage.keySet().retainAll(left.entries().keySet());
     starts.keySet().retainAll(left.snapshots());
-    List<String> faults = new ArrayList<>(series.manifests().faults());
-    faults.addAll(damage.values());
+    Manifests manifests = series.manifests();
+    List<String> faults = new ArrayList<>(manifests.faults());
+    boolean isOnlyCold =
+        faults.isEmpty()
+            && (manifests.isCold() || !damage.isEmpty())
+            && damage.values().stream().allMatch(SeriesCheck::isCold);
+    damage.values().forEach(fault -> faults.add(String.valueOf(fault.getMessage())));
+    if (manifests.isCold()) {
+      faults.add(series.folder() + " has its newest manifest in cold storage");
+    }
     if (left.manifests().isEmpty() && !left.pieces().isEmpty()) {
       faults.add(series.folder() + " has no manifest: the end of its log may be missing");
     }
@@ -84,7 +103,17 @@ public record SeriesCheck(List<Coverage> intervals, List<String> faults) {
       gap(series, interval.to(), listed, promised).ifPresent(faults::add);
     }
     return new SeriesCheck(
-        intervals.stream().map(interval -> upToManifest(interval, promised)).toList(), faults);
+        intervals.stream().map(interval -> upToManifest(interval, promised)).toList(),
+        faults,
+        isOnlyCold);
+  }
+
+  private static LogPosition promised(ArchiveSeries series) throws IOException {
+    try {
+      return series.complete().orElse(LogPosition.getDefaultInstance());
+    } catch (ColdFileException reportedWithTheParts) {
+      return LogPosition.getDefaultInstance();
+    }
   }
 
   /** Returns the end of the log that continues a snapshot without a gap. */

@@ -18,8 +18,7 @@ public final class SeriesRetention {
 
   /**
    * Removes what is not needed to restore any time within the retention. Another series goes only
-   * if this one {@linkplain SeriesSummary#continues continues} it. So those of other histories
-   * stay.
+   * if this one {@linkplain SeriesLinks#continues continues} it. So those of other histories stay.
    *
    * <p>No single time decides anything, because a clock may be wrong for a while. The retention
    * ends with the earlier of the last two snapshots, and a snapshot is old only if the one before
@@ -42,12 +41,13 @@ public final class SeriesRetention {
             - retention.toMillis();
     Location folder = current.folder();
     int removed = remove(folder.abandoned().stream().map(at -> folder.resolve(at.name())).toList());
-    SeriesSummary own = SeriesSummary.of(current);
-    List<SeriesSummary> all = SeriesSummary.in(archive, true);
+    List<SeriesSummary> all = ArchiveReader.BRIEF.read(archive, ArchiveReader.Refusals.PASS_OVER);
+    SeriesSummary own = ArchiveChoice.of(all).series(current.name());
     for (SeriesSummary old : all) {
       if (!old.series().equals(current)
           && old.mark().getEnd().getTimeMillis() < kept
-          && own.continues(old)
+          && old.revision() != 0
+          && SeriesLinks.continues(own, old)
           && (!old.origin().hasDescent() || secondsAfter(old, all) >= retention.toSeconds())) {
         // A mount may have kept half of a file.
         var unused = files.snapshots().getLast().intact();
@@ -59,10 +59,10 @@ public final class SeriesRetention {
     return removed + shorten(current, files, base(files, kept, seconds - retention.toSeconds()));
   }
 
-  private static long secondsAfter(SeriesSummary old, List<SeriesSummary> all) throws IOException {
+  private static long secondsAfter(SeriesSummary old, List<SeriesSummary> all) {
     long seconds = 0;
     for (SeriesSummary later : all) {
-      seconds += later.continues(old) ? later.mark().getSeconds() : 0;
+      seconds += SeriesLinks.continues(later, old) ? later.mark().getSeconds() : 0;
     }
     return seconds;
   }

@@ -17,6 +17,7 @@ import java.nio.file.NoSuchFileException;
 import java.security.DigestOutputStream;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,6 +25,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writer of a member's snapshots into a series.
@@ -39,6 +42,7 @@ import java.util.stream.Collectors;
  * @param member id of the writer
  */
 public record SeriesSnapshots(ArchiveSeries series, long member) {
+  private static final Logger LOG = LoggerFactory.getLogger(SeriesSnapshots.class);
   private static final Duration UNLISTED_MAX = Duration.ofHours(1);
 
   /** Size of a snapshot, and of the part that the series has lacked. */
@@ -46,7 +50,7 @@ public record SeriesSnapshots(ArchiveSeries series, long member) {
 
   /** Adds a snapshot with the records of a store, durably. */
   public Sizes add(BackupSource store) throws IOException {
-    int unused = removeUnused(series, Set.of(), name -> false);
+    tidy(Set.of());
     Location snapshot = location(store.header());
     try (BackupTarget.Upload upload = snapshot.write()) {
       BackupFile.write(store, upload);
@@ -76,7 +80,7 @@ public record SeriesSnapshots(ArchiveSeries series, long member) {
       lacking.put(FileCopier.sharedName(entry.build()), entry.build());
     }
     Set<String> needed = Set.copyOf(lacking.keySet());
-    int unused = removeUnused(series, needed, name -> false);
+    tidy(needed);
     for (String name : series.files().entries().keySet()) {
       CheckpointEntry entry = lacking.get(name);
       try {
@@ -118,6 +122,21 @@ public record SeriesSnapshots(ArchiveSeries series, long member) {
     return new Sizes(checkpoint.bytes(), sentBytes);
   }
 
+  /** Removes what interrupted snapshots have left. A target that locks its files may refuse. */
+  private void tidy(Set<String> needed) throws IOException {
+    for (Location file : unused(series, needed, name -> false)) {
+      try {
+        file.delete();
+      } catch (IOException e) {
+        if (Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
+        LOG.warn("{} is of no use, and cannot be deleted: {}", file, e.getMessage());
+        return;
+      }
+    }
+  }
+
   private Location location(BackupHeader header) throws IOException {
     long seconds = Math.max(1, series.manifests().seconds());
     for (SeriesFiles.Snapshot earlier : series.snapshots()) {
@@ -136,6 +155,15 @@ public record SeriesSnapshots(ArchiveSeries series, long member) {
    */
   static int removeUnused(ArchiveSeries series, Set<String> needed, Predicate<String> released)
       throws IOException {
+    List<Location> unused = unused(series, needed, released);
+    for (Location file : unused) {
+      file.delete();
+    }
+    return unused.size();
+  }
+
+  private static List<Location> unused(
+      ArchiveSeries series, Set<String> needed, Predicate<String> released) throws IOException {
     SeriesFiles files = series.files();
     Set<String> old =
         Location.olderThan(files.entries().values(), UNLISTED_MAX)
@@ -157,9 +185,6 @@ public record SeriesSnapshots(ArchiveSeries series, long member) {
         SeriesFiles.sharedBy(opened.get()).forEach(unused::remove);
       }
     }
-    for (String name : unused) {
-      series.folder().resolve(name).delete();
-    }
-    return unused.size();
+    return unused.stream().map(series.folder()::resolve).toList();
   }
 }

@@ -11,6 +11,7 @@ import io.metastore.core.message.Descent;
 import io.metastore.core.message.LineDecision;
 import io.metastore.core.message.LogPieceHeader;
 import io.metastore.core.message.LogPosition;
+import io.metastore.core.message.SeriesMark;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +66,7 @@ public final class SeriesWriter implements Closeable {
    * Begins a series with its decision and a manifest. If that fails, nothing is left of it.
    *
    * @param start the place after which the series has the log
+   * @param seen the other series, from the reading that the decision was made with
    */
   public static SeriesWriter begin(
       Location archive,
@@ -72,16 +75,16 @@ public final class SeriesWriter implements Closeable {
       long member,
       LogPosition start,
       Path temporary,
-      LineDecision decision)
+      LineDecision decision,
+      List<SeriesMark> seen)
       throws IOException {
     ArchiveSeries series =
         ArchiveSeries.begin(
             archive, clusterId, member, Instant.ofEpochMilli(start.getTimeMillis()));
     SeriesWriter writer = new SeriesWriter(series, member, start, temporary);
-    var seen = SeriesSummary.in(archive, true).stream().map(SeriesSummary::mark).toList();
     writer.header.getOriginBuilder().setDescent(descent).setStart(start).addAllSeen(seen);
     try {
-      series.record(LineDecision.getDefaultInstance(), decision.toBuilder());
+      series.record(decision.toBuilder().setNumber(1).build());
       writer.writeManifest(start);
       return writer;
     } catch (IOException e) {
@@ -185,7 +188,11 @@ public final class SeriesWriter implements Closeable {
   }
 
   private void writeManifest(LogPosition end) throws IOException {
-    Manifests earlier = series.manifests();
+    Manifests earlier = series.manifests().warm();
+    // A series that has lost its snapshots or manifests must not look like a new one.
+    boolean isNew =
+        earlier.files().isEmpty() ? seconds == 0 && header.hasOrigin() : earlier.awaitsSnapshot();
+    header.setAwaitsSnapshot(isNew && series.snapshots().isEmpty());
     long passed = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - countedNanos);
     countedNanos += TimeUnit.SECONDS.toNanos(passed);
     seconds = Math.max(seconds + passed, earlier.seconds() + 1);

@@ -17,7 +17,9 @@
  * <p>The log is the same on all members, so the parts that different members write fit together,
  * and parts that overlap do no harm. Each of their names ends with the id of its writer, so no two
  * members write the same part. A stamp has the running time of the series, so no name is used
- * twice. {@link io.metastore.backup.archive.ArchiveChoice} chooses among the series, {@link
+ * twice. {@link io.metastore.backup.archive.ArchiveReader} reads the series into facts. From those,
+ * {@link io.metastore.backup.archive.ArchiveChoice} chooses for restores, and {@link
+ * io.metastore.backup.archive.WriterRules} for members. {@link
  * io.metastore.backup.archive.SeriesWriter} writes the log, {@code ArchivedStore} of metastore-core
  * restores, {@link io.metastore.backup.archive.SeriesCheck} reads everything through.
  *

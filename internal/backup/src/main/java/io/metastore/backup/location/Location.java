@@ -21,10 +21,16 @@ import java.util.stream.Stream;
  * File or folder in a target of backups. Immutable.
  *
  * @param path name relative to the target; empty for the target itself
+ * @param options the query of the target's address, with its question mark; empty if it has none
  */
-public record Location(BackupTarget target, String path) {
+public record Location(BackupTarget target, String path, String options) {
   /** End of the names of files that a killed writer may leave in a directory. */
   public static final String UNFINISHED = ".part";
+
+  /** Creates a location in a target whose address has no options. */
+  public Location(BackupTarget target, String path) {
+    this(target, path, "");
+  }
 
   /** Returns a directory as a target. */
   public static Location of(Path directory) {
@@ -50,7 +56,7 @@ public record Location(BackupTarget target, String path) {
         .map(ServiceLoader.Provider::get)
         .filter(provider -> provider.scheme().equalsIgnoreCase(scheme))
         .findFirst()
-        .map(provider -> new Location(provider.open(address), ""))
+        .map(provider -> new Location(provider.open(address), "", options(address)))
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
@@ -73,18 +79,21 @@ public record Location(BackupTarget target, String path) {
             + "://"
             + Objects.toString(file.getRawAuthority(), "")
             + path.substring(0, name);
-    String options = file.getRawQuery() == null ? "" : "?" + file.getRawQuery();
-    return of(URI.create(folder + options)).resolve(path.substring(name));
+    return of(URI.create(folder + options(file))).resolve(path.substring(name));
+  }
+
+  private static String options(URI address) {
+    return address.getRawQuery() == null ? "" : "?" + address.getRawQuery();
   }
 
   /** Returns a file or folder in this folder. */
   public Location resolve(String name) {
-    return new Location(target, path.isEmpty() ? name : path + "/" + name);
+    return new Location(target, path.isEmpty() ? name : path + "/" + name, options);
   }
 
   /** Returns another file in the folder of this one. */
   public Location sibling(String name) {
-    return new Location(target, path.substring(0, path.lastIndexOf('/') + 1) + name);
+    return new Location(target, path.substring(0, path.lastIndexOf('/') + 1) + name, options);
   }
 
   /** Returns the last part of the name. */
@@ -146,6 +155,11 @@ public record Location(BackupTarget target, String path) {
     if (target instanceof DirectoryTarget directory) {
       new DiskRoom(directory.resolve("")).take(bytes);
     }
+  }
+
+  /** Returns what a person must type to reach this place. Without its options, that is Amazon. */
+  public String address() {
+    return this + options;
   }
 
   @Override

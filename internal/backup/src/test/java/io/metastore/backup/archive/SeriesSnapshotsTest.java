@@ -57,7 +57,8 @@ final class SeriesSnapshotsTest {
             1,
             start,
             temp,
-            LineDecision.getDefaultInstance())) {
+            LineDecision.getDefaultInstance(),
+            ArchiveChoice.in(Location.of(archive)).marks())) {
       series = writer.series();
     }
   }
@@ -180,6 +181,19 @@ final class SeriesSnapshotsTest {
       assertThrows(IOException.class, list::complete);
     }
     assertEquals(List.of("a"), unpacked(BackupFile.open(snapshot(0))));
+  }
+
+  @Test
+  void anOrphanThatCannotBeDeletedFailsNoSnapshot() throws IOException {
+    sent(1, "a");
+    // A folder with a file refuses its deletion, as an object under a lock does.
+    Path orphan = Files.createDirectory(archive.resolve(series.name()).resolve("file-orphan"));
+    Files.createFile(orphan.resolve("lock"));
+    Files.setLastModifiedTime(orphan, FileTime.fromMillis(0));
+    assertThrows(
+        IOException.class, () -> SeriesSnapshots.removeUnused(series, Set.of(), name -> false));
+    assertEquals(1, sent(2, "a", "b"));
+    assertEquals(List.of("a", "b"), unpacked(BackupFile.open(snapshot(1))));
   }
 
   @Test

@@ -3,8 +3,10 @@ package io.metastore.tools.operation;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveSeries;
+import io.metastore.backup.archive.Choice;
 import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.archive.SeriesCheck;
+import io.metastore.backup.archive.SeriesRole;
 import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.location.Location;
@@ -16,7 +18,9 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -71,39 +75,58 @@ public final class SnapshotVerifyCommand implements Callable<Integer> {
       out.println(archive + " is intact: revision " + snapshot.header().getRevision());
       return 0;
     }
+    return verify(archive);
+  }
+
+  private int verify(Location archive) throws IOException {
     List<ArchiveSeries> all = ArchiveSeries.in(archive);
     if (all.isEmpty()) {
       throw new BackupException(archive + " has no series: it is not an archive, or is empty");
     }
-    boolean intact = true;
+    Map<ArchiveSeries, SeriesCheck> faulty = new HashMap<>();
     for (ArchiveSeries series : all) {
       SeriesCheck check = SeriesCheck.of(series);
-      out.println(series.folder());
+      out.println(series.folder().address());
       check.intervals().forEach(interval -> out.println("  " + interval.text()));
       if (check.intervals().isEmpty()) {
-        out.println("  nothing: there is no complete snapshot");
+        out.println("  nothing: there is no complete snapshot that can be read");
       }
-      check.faults().forEach(fault -> spec.commandLine().getErr().println("metastore: " + fault));
+      // A lifecycle rule moves thousands of files.
+      check.faults().stream()
+          .limit(check.isOnlyCold() ? 1 : Long.MAX_VALUE)
+          .forEach(fault -> spec.commandLine().getErr().println("metastore: " + fault));
       // The retention removes the snapshots of a series first. The choice fails if they are needed.
-      intact &=
-          (check.faults().isEmpty() && !check.intervals().isEmpty())
-              || series.snapshots().isEmpty();
+      if (!check.isWhole() && !series.snapshots().isEmpty()) {
+        faulty.put(series, check);
+      }
     }
     ArchiveChoice choice = ArchiveChoice.in(archive);
-    SeriesSummary chosen =
-        choice
-            .choose(RestorePoint.NEWEST)
+    Choice.Chosen found =
+        ArchivePoint.choose(spec, archive, choice, RestorePoint.NEWEST)
             .orElseThrow(
                 () -> new BackupException(archive + " has no snapshot, so it cannot be restored"));
+    boolean isRestorable = found.lost().isEmpty() && !faulty.containsKey(found.chosen().series());
+    if (isRestorable) {
+      listSpareSeries(choice);
+    }
+    out.println("Series that a restore chooses: " + found.chosen().text());
+    // Cold storage is no damage in a series that only has earlier points.
+    boolean isIntact = faulty.values().stream().allMatch(SeriesCheck::isOnlyCold);
+    return isRestorable && isIntact ? 0 : ExitCodes.DATA;
+  }
+
+  private void listSpareSeries(ArchiveChoice choice) {
     for (SeriesSummary one : choice.all()) {
-      if (intact && !one.equals(chosen) && !choice.ends().contains(one)) {
-        String role = choice.line().contains(one) ? "Replaced series" : "Side branch";
+      if (choice.canSpare(one)) {
+        boolean isMain =
+            choice.clusters().stream()
+                .anyMatch(owner -> owner.has(one) && choice.isOnMainLine(owner));
+        String role =
+            isMain || one.role() == SeriesRole.UNKNOWN ? "Replaced series" : "Side branch";
         String condition = "its cluster is gone for good and you need none of its times";
         out.println(role + ", which you may delete if " + condition + ": " + one.text());
       }
     }
-    out.println("Series that a restore chooses: " + chosen.text());
-    return intact ? 0 : ExitCodes.DATA;
   }
 
   private int verify(String name, SnapshotFile snapshot) throws IOException {

@@ -89,7 +89,7 @@ public final class ArchivedStore implements AutoCloseable {
   public static <E extends Exception> ArchivedStore open(
       ArchiveSeries series, RestorePoint point, Loader<E> loader) throws IOException, E {
     // Before the files are listed, because a running member adds files, and then promises them.
-    List<LogPosition> promises = List.copyOf(series.manifests().promises().values());
+    List<LogPosition> promises = List.copyOf(series.manifests().warm().promises().values());
     SeriesFiles files = series.files();
     if (promises.isEmpty()) {
       LOG.warn("{} has no intact manifest: the end of its log may be missing", series.folder());

@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.api.backup.ColdFileException;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveChoice;
+import io.metastore.backup.archive.ArchiveReader;
 import io.metastore.backup.archive.ArchiveSeries;
+import io.metastore.backup.archive.Promotion;
 import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.archive.SeriesCheck;
 import io.metastore.backup.archive.SeriesSummary;
@@ -67,7 +69,7 @@ final class ArchiveHistoriesTest {
   }
 
   private void promote() throws IOException {
-    var unused = ArchiveChoice.in(archive).promote(production.series.name());
+    Promotion.of(ArchiveChoice.in(archive), production.series.name()).write();
     assertChosen();
     assertFalse(production.warns(false));
   }
@@ -202,7 +204,8 @@ final class ArchiveHistoriesTest {
     ArchiveChoice choice = ArchiveChoice.in(archive);
     String obstacle = third.series.name() + "/manifest-decision-0000000003-person";
     target.files.put(obstacle, new byte[0]);
-    assertThrows(AssertionError.class, () -> choice.promote(production.series.name()));
+    assertThrows(
+        AssertionError.class, () -> Promotion.of(choice, production.series.name()).write());
     target.files.remove(obstacle);
     assertThrows(BackupException.class, () -> chosen(RestorePoint.NEWEST));
     promote();
@@ -224,7 +227,13 @@ final class ArchiveHistoriesTest {
     production.run(3, true);
     promote();
 
-    assertTrue(production.owns(chosen(RestorePoint.atRevision(production.revision() - 1))));
+    RestorePoint inBoth = RestorePoint.atRevision(production.revision() - 1);
+    if (how.equals("restored")) {
+      // The archive is the same if clients have used the drills, and were then moved.
+      assertThrows(BackupException.class, () -> chosen(inBoth));
+    } else {
+      assertTrue(production.owns(chosen(inBoth)));
+    }
     assertEquals(oldest, chosen(RestorePoint.atRevision(3)).series().name());
     RestorePoint onlyInTheDrill = RestorePoint.atRevision(first.revision() - 1);
     assertThrows(BackupException.class, () -> chosen(onlyInTheDrill));
@@ -249,7 +258,7 @@ final class ArchiveHistoriesTest {
     production.restore(3, 0).start().run(1, true);
     production.run(1, true);
     String promoted = production.restore(4, 0).start().series.name();
-    var unused = ArchiveChoice.in(archive).promote(promoted);
+    Promotion.of(ArchiveChoice.in(archive), promoted).write();
     target.files.keySet().removeIf(name -> name.startsWith(promoted));
   }
 
@@ -264,7 +273,8 @@ final class ArchiveHistoriesTest {
     ArchiveChoice choice = ArchiveChoice.in(archive);
     String obstacle = second.series.name() + "/manifest-decision-0000000003-person";
     target.files.put(obstacle, new byte[0]);
-    assertThrows(AssertionError.class, () -> choice.promote(production.series.name()));
+    assertThrows(
+        AssertionError.class, () -> Promotion.of(choice, production.series.name()).write());
     target.files.remove(obstacle);
     assertThrows(BackupException.class, () -> chosen(RestorePoint.NEWEST));
     promote();
@@ -275,15 +285,15 @@ final class ArchiveHistoriesTest {
     String first = production.series.name();
     production.begin(1);
     production.snapshot();
-    String middle = production.series.name();
     production.begin(1);
     production.snapshot();
     var unused = displace();
     ArchiveChoice choice = ArchiveChoice.in(archive);
+    assertThrows(BackupException.class, () -> chosen(RestorePoint.NEWEST));
     // The target refuses a name that exists, which interrupts the promotion.
-    String obstacle = middle + "/manifest-decision-0000000002-person";
+    String obstacle = production.series.name() + "/manifest-decision-0000000002-person";
     target.files.put(obstacle, new byte[0]);
-    assertThrows(AssertionError.class, () -> choice.promote(first));
+    assertThrows(AssertionError.class, () -> Promotion.of(choice, first).write());
     target.files.remove(obstacle);
     assertRefused();
   }
@@ -383,6 +393,7 @@ final class ArchiveHistoriesTest {
     promote();
     // As if the process had ended before its second file.
     target.namesIn(first.series).removeIf(name -> name.endsWith("-person"));
+    target.namesIn(production.series).removeIf(name -> name.endsWith("3-person"));
     assertRefused();
     promote();
   }
@@ -602,7 +613,7 @@ final class ArchiveHistoriesTest {
             .mapToLong(LogPosition::getRevision)
             .max()
             .orElseThrow());
-    assertChosen();
+    assertEquals(production.revision(), ArchiveReader.BRIEF.read(archive).getFirst().revision());
   }
 
   @ParameterizedTest

@@ -3,15 +3,17 @@ package io.metastore.core.backup.store;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.protobuf.ByteString;
-import io.metastore.backup.BackupException;
 import io.metastore.backup.BackupSink;
 import io.metastore.backup.BackupSource;
 import io.metastore.backup.archive.ArchiveChoice;
+import io.metastore.backup.archive.ArchiveReader;
 import io.metastore.backup.archive.ArchiveSeries;
+import io.metastore.backup.archive.MemberLog;
 import io.metastore.backup.archive.SeriesRetention;
 import io.metastore.backup.archive.SeriesSnapshots;
 import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.archive.SeriesWriter;
+import io.metastore.backup.archive.WriterRules;
 import io.metastore.backup.file.LogPiece;
 import io.metastore.backup.location.Location;
 import io.metastore.core.message.ArchivedEntry;
@@ -29,6 +31,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 
 /**
@@ -145,6 +148,12 @@ final class ArchivingCluster {
     return descent.equals(other.descent);
   }
 
+  boolean descendsFrom(ArchivingCluster other) {
+    return descent.getAncestorsList().stream()
+        .anyMatch(
+            at -> at.getClusterId() == other.clusterId && at.getId() == other.descent.getId());
+  }
+
   boolean owns(SeriesSummary one) {
     return written.contains(one.series());
   }
@@ -169,21 +178,20 @@ final class ArchivingCluster {
     for (int i = 0; i < gap; i++) {
       var unused = write();
     }
-    ArchiveChoice choice = ArchiveChoice.of(SeriesSummary.in(archive, /* lenient= */ true));
-    List<ArchiveSeries> behind = new ArrayList<>();
-    for (SeriesSummary one : choice.all()) {
-      LogPosition at = one.logEnd();
-      if (at.getIndex() <= end.getIndex()
-          && log.getOrDefault(at.getIndex(), at.getHash()) == at.getHash()) {
-        behind.add(one.series());
-      }
-    }
-    begin(choice.decide(clusterId, descent, behind));
+    log.put(end.getIndex(), end.getHash());
+    begin(
+        WriterRules.decide(
+            read(), new MemberLog(0, clusterId, descent, end.getIndex(), true, log)));
+  }
+
+  private ArchiveChoice read() throws IOException {
+    return ArchiveChoice.of(ArchiveReader.WHOLE.read(archive, ArchiveReader.Refusals.PASS_OVER));
   }
 
   void begin(LineDecision decision) throws IOException {
     end = end.toBuilder().setTimeMillis(++clockMillis).build();
-    try (var writer = SeriesWriter.begin(archive, clusterId, descent, 1, end, temp, decision)) {
+    try (var writer =
+        SeriesWriter.begin(archive, clusterId, descent, 1, end, temp, decision, read().marks())) {
       series = writer.series();
       written.add(series);
     }
@@ -200,12 +208,13 @@ final class ArchivingCluster {
    * @param alone true if nobody else has written for three intervals
    */
   boolean warns(boolean alone) throws IOException {
-    try {
-      ArchiveChoice.in(archive).review(series, alone);
-      return false;
-    } catch (BackupException notChosen) {
-      return true;
+    var choice = ArchiveChoice.of(ArchiveReader.BRIEF.read(archive));
+    SeriesSummary own = choice.series(series.name());
+    Optional<LineDecision> next = WriterRules.review(choice, own, other -> alone);
+    if (next.isPresent()) {
+      series.record(next.get());
     }
+    return WriterRules.obstacle(ArchiveChoice.in(archive), own).isPresent();
   }
 
   ArchivingCluster start() throws IOException {
@@ -218,6 +227,14 @@ final class ArchivingCluster {
   ArchivingCluster takeOver() throws IOException {
     assertFalse(start().warns(true));
     return this;
+  }
+
+  /** Returns a member of this cluster that writes a series of its own. */
+  ArchivingCluster member() {
+    ArchivingCluster member = copy();
+    member.decides = decides;
+    member.clockMillis = clockMillis + 10;
+    return member;
   }
 
   /** Archives some seconds, each under any of three leaders. */

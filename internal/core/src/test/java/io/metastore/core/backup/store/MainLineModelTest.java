@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveSeries;
+import io.metastore.backup.archive.Promotion;
 import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.archive.SeriesCheck;
 import io.metastore.backup.archive.SeriesSummary;
@@ -39,6 +40,7 @@ final class MainLineModelTest {
   private final Location archive = new Location(target, "");
   private final Random random = Seed.random("MainLineModelTest");
   private final Map<ArchiveSeries, ArchivingCluster> mainLine = new LinkedHashMap<>();
+  private final Set<ArchivingCluster> everMain = new HashSet<>();
   @TempDir private Path temp;
   private ArchivingCluster production;
 
@@ -46,6 +48,7 @@ final class MainLineModelTest {
   void found() throws IOException {
     target.files.clear();
     mainLine.clear();
+    everMain.clear();
     serve(ArchivingCluster.found(archive, temp, random).start());
     production.run(5, true);
   }
@@ -82,6 +85,7 @@ final class MainLineModelTest {
     // A leader ends the first part of a series at once.
     cluster.run(1, false);
     mainLine.put(cluster.series, cluster);
+    everMain.add(cluster);
   }
 
   private void assertRestored(Location from, long revision) throws IOException {
@@ -114,8 +118,11 @@ final class MainLineModelTest {
     try {
       chosen = ArchiveChoice.in(archive).choose(point).orElse(null);
     } catch (BackupException refusal) {
-      var makers = mainLine.values().stream().filter(one -> one.contents.containsKey(revision));
-      assertTrue(having.isEmpty() || makers.distinct().count() > 1, refusal::toString);
+      var makers = everMain.stream().filter(one -> one.contents.containsKey(revision));
+      // Nobody knows which of two copies is the ancestor, if both have been the main line.
+      boolean copied =
+          having.stream().allMatch(one -> everMain.stream().filter(one::hasIdsOf).count() > 1);
+      assertTrue(having.isEmpty() || copied || makers.distinct().count() > 1, refusal::toString);
       return;
     }
     assertEquals(having.isEmpty(), chosen == null);
@@ -212,13 +219,16 @@ final class MainLineModelTest {
     promoteOneOf(old, production);
   }
 
-  /** The other cluster is a side branch from then on, even if it outlasts the chosen one. */
+  /** The other cluster never ends the main line again, even if it outlasts the chosen one. */
   private void promoteOneOf(ArchivingCluster one, ArchivingCluster other) throws IOException {
     boolean first = random.nextBoolean();
     ArchivingCluster loser = first ? other : one;
     serve(first ? one : other);
-    mainLine.remove(loser.series);
-    var unused = ArchiveChoice.in(archive).promote(production.series.name());
+    if (!production.descendsFrom(loser)) {
+      mainLine.values().removeIf(loser::equals);
+    }
+    everMain.add(loser);
+    Promotion.of(ArchiveChoice.in(archive), production.series.name()).write();
     loser.run(1, true);
     assertTrue(loser.warns(true));
   }

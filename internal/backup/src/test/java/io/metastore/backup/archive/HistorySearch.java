@@ -1,0 +1,112 @@
+package io.metastore.backup.archive;
+
+import io.metastore.backup.archive.History.Race;
+import io.metastore.testkit.storage.Seed;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+
+/**
+ * Search through the histories of an archive, with the real rules of writers, restores and {@code
+ * promote}. It checks the invariants after each event, and keeps the shortest history for each kind
+ * of violation. A <i>mishap</i> is a race of two members, or a crash after one of an event's
+ * writes.
+ */
+public final class HistorySearch {
+  /** A violation, with the events that lead to it. */
+  record Finding(String violation, History history) {}
+
+  final Map<String, Finding> findings = new TreeMap<>();
+  long histories;
+
+  /** Checks all histories up to these sizes. */
+  HistorySearch enumerate(int clusters, int events, int mishaps) {
+    extend(new History(), clusters, events, mishaps);
+    return this;
+  }
+
+  private void extend(History history, int clusters, int events, int mishaps) {
+    if (events == 0) {
+      return;
+    }
+    for (HistoryEvent event : HistoryEvent.following(history, clusters)) {
+      for (Race race : Race.values()) {
+        int left = race == Race.NONE ? mishaps : mishaps - 1;
+        if (left >= 0) {
+          event
+              .after(history, race, HistoryEvent.NO_CRASH)
+              .filter(this::holds)
+              .ifPresent(next -> extend(next, clusters, events - 1, left));
+        }
+        for (int writes = 1; left > 0; writes++) {
+          Optional<History> crashed = event.after(history, race, writes);
+          if (crashed.isEmpty()) {
+            break;
+          }
+          crashed
+              .filter(this::holds)
+              .ifPresent(next -> extend(next, clusters, events - 1, left - 1));
+        }
+      }
+    }
+  }
+
+  /** Checks random histories, in which any event may have mishaps. */
+  HistorySearch draw(Random random, int count, int clusters, int events) {
+    for (int i = 0; i < count; i++) {
+      History history = new History();
+      while (history.events.size() < events) {
+        // Otherwise all clusters would start at once, because there are so many ways to do so.
+        int clustersNow = random.nextInt(3) == 0 ? clusters : 1;
+        List<HistoryEvent> possible = HistoryEvent.following(history, clustersNow);
+        Race race = random.nextInt(3) == 0 ? Race.values()[random.nextInt(1, 4)] : Race.NONE;
+        int writes = random.nextInt(4) == 0 ? random.nextInt(1, 7) : HistoryEvent.NO_CRASH;
+        Optional<History> next =
+            possible.get(random.nextInt(possible.size())).after(history, race, writes);
+        if (next.isPresent() && !holds(next.get())) {
+          break;
+        }
+        history = next.orElse(history);
+      }
+    }
+    return this;
+  }
+
+  private boolean holds(History history) {
+    histories++;
+    boolean[] holds = {true};
+    HistoryChecks.check(
+        history,
+        violation -> {
+          holds[0] = false;
+          findings.merge(
+              violation.replaceAll("(?<=.)\\d.*", ""),
+              new Finding(violation, history),
+              (known, found) ->
+                  found.history().events.size() < known.history().events.size() ? found : known);
+        });
+    return holds[0];
+  }
+
+  /** Returns a line for each finding. */
+  List<String> report() {
+    return findings.values().stream()
+        .map(one -> "violated: " + one.violation() + "; after: " + one.history())
+        .toList();
+  }
+
+  /**
+   * Arguments: the numbers of events and of mishaps in the enumerated histories, and the number of
+   * random histories. Exits with 1 after a finding.
+   */
+  public static void main(String[] arguments) {
+    var search = new HistorySearch();
+    search.enumerate(3, Integer.parseInt(arguments[0]), Integer.parseInt(arguments[1]));
+    System.out.println(search.histories + " histories enumerated");
+    search.draw(Seed.random("HistorySearch"), Integer.parseInt(arguments[2]), 5, 14);
+    search.report().forEach(System.out::println);
+    System.exit(search.findings.isEmpty() ? 0 : 1);
+  }
+}

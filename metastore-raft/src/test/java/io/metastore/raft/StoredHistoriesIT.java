@@ -24,19 +24,20 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A release's archive with three histories opens, whole. See {@code write-histories.sh}. */
+/** A release's archive with several histories opens, whole. See {@code write-histories.sh}. */
 final class StoredHistoriesIT {
   @TempDir private Path temp;
 
   static List<Fixture> fixtures() {
-    return List.of(new Fixture("histories-0.6.0", "rocksdb"));
+    return List.of(
+        new Fixture("histories-0.6.0", "rocksdb"), new Fixture("histories-0.7.0", "rocksdb"));
   }
 
   private List<ArchiveSeries> unpack(Fixture fixture) throws IOException {
     fixture.unpackFromRoot("answers", temp.resolve("answers"));
     Path archive = fixture.unpackFromRoot("archive", temp.resolve("archive"));
     List<ArchiveSeries> all = ArchiveSeries.in(Location.of(archive));
-    assertEquals(3, all.size());
+    assertEquals(fixture.equals(fixtures().getFirst()) ? 3 : 4, all.size());
     return all;
   }
 
@@ -51,8 +52,8 @@ final class StoredHistoriesIT {
       check.intervals().forEach(interval -> found.add("  " + interval.text()));
     }
     List<String> recorded = Files.readAllLines(temp.resolve("answers/verify"));
-    // The last line has the choice, which the restores check.
-    assertEquals(recorded.subList(0, recorded.size() - 1), found);
+    // The other lines have the choice, which the restores check.
+    assertEquals(recorded.stream().filter(line -> line.matches("(archive/|  ).*")).toList(), found);
   }
 
   @ParameterizedTest
@@ -60,7 +61,7 @@ final class StoredHistoriesIT {
   void eachRestoreGivesTheHistoryAndTheKeysThatTheReleaseGave(Fixture fixture) throws Exception {
     List<ArchiveSeries> histories = unpack(fixture);
     List<String> restores = Files.readAllLines(temp.resolve("answers/restores"));
-    assertEquals(12, restores.size());
+    assertEquals(9 + histories.size(), restores.size());
     for (String line : restores) {
       String[] fields = line.split(" ", -1);
       RestorePoint point = point(fields[1]);

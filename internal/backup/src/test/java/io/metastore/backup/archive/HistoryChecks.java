@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The four invariants of ADR 35, checked against the truth of a history. Each exception is a case in which two histories leave the same archive.
+ * The four invariants of ADR 35, checked against the truth of a history. Each exception is a case
+ * in which two histories leave the same archive.
  */
 final class HistoryChecks {
   private final History history;

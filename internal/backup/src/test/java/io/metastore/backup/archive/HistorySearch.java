@@ -99,13 +99,20 @@ public final class HistorySearch {
 
   /**
    * Arguments: the numbers of events and of mishaps in the enumerated histories, and the number of
-   * random histories. Exits with 1 after a finding.
+   * random histories. Stops at the first size with a finding, and exits with 1.
    */
   public static void main(String[] arguments) {
     var search = new HistorySearch();
-    search.enumerate(3, Integer.parseInt(arguments[0]), Integer.parseInt(arguments[1]));
-    System.out.println(search.histories + " histories enumerated");
-    search.draw(Seed.random("HistorySearch"), Integer.parseInt(arguments[2]), 5, 14);
+    int mishaps = Integer.parseInt(arguments[1]);
+    for (int events = 1;
+        events <= Integer.parseInt(arguments[0]) && search.findings.isEmpty();
+        events++) {
+      search = new HistorySearch().enumerate(3, events, mishaps);
+      System.out.println(search.histories + " histories of up to " + events + " events");
+    }
+    if (search.findings.isEmpty()) {
+      search.draw(Seed.random("HistorySearch"), Integer.parseInt(arguments[2]), 5, 14);
+    }
     search.report().forEach(System.out::println);
     System.exit(search.findings.isEmpty() ? 0 : 1);
   }

@@ -94,12 +94,12 @@ public record ArchivedCluster(List<SeriesSummary> series, SeriesRole role) {
 
   /** Returns true if a decision of this cluster says that a series was silent, and it still is. */
   boolean hasOutlived(SeriesSummary other) {
-    for (SeriesSummary own : series) {
-      if (own.role() != SeriesRole.DEMOTED && other.isUnchangedIn(own.decision().getSilentList())) {
-        return true;
-      }
-    }
-    return false;
+    // A slow copy of the archive lacks the last manifests of a cluster that has gone on.
+    long seconds = other.mark().getSeconds();
+    return series.stream()
+        .filter(own -> own.role() != SeriesRole.DEMOTED)
+        .flatMap(own -> other.among(own.decision().getSilentList()).stream())
+        .anyMatch(then -> then.getSeconds() == seconds && other.isUnchangedSince(then));
   }
 
   /** Returns true if this cluster has taken the place of a series in the main line. */

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * File or folder in a target of backups. Immutable.
  *
  * @param path name relative to the target; empty for the target itself
- * @param options the query of the target's address, with its question mark; empty if it has none
+ * @param options the query of a bucket's address, with its question mark; otherwise empty
  */
 public record Location(BackupTarget target, String path, String options) {
   /** End of the names of files that a killed writer may leave in a directory. */
@@ -50,13 +50,15 @@ public record Location(BackupTarget target, String path, String options) {
     if (scheme.equalsIgnoreCase("file")) {
       return of(Path.of(address));
     }
+    // A bucket refuses secrets in its address. The options of other targets may have some.
+    String shown = scheme.equalsIgnoreCase("s3") ? options(address) : "";
     return Stream.of(
             Location.class.getClassLoader(), Thread.currentThread().getContextClassLoader())
         .flatMap(loader -> ServiceLoader.load(BackupTargetProvider.class, loader).stream())
         .map(ServiceLoader.Provider::get)
         .filter(provider -> provider.scheme().equalsIgnoreCase(scheme))
         .findFirst()
-        .map(provider -> new Location(provider.open(address), "", options(address)))
+        .map(provider -> new Location(provider.open(address), "", shown))
         .orElseThrow(
             () ->
                 new IllegalArgumentException(

@@ -3,7 +3,7 @@ package io.metastore.app.cli;
 import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.Promotion;
 import io.metastore.backup.location.Location;
-import io.metastore.tools.ArchivePoint;
+import io.metastore.tools.operation.ArchivePoint;
 import io.metastore.tools.operation.SnapshotVerifyCommand;
 import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;

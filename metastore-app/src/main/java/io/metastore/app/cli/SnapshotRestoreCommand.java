@@ -17,7 +17,7 @@ import io.metastore.backup.snapshot.SnapshotFile;
 import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.StartException;
-import io.metastore.tools.ArchivePoint;
+import io.metastore.tools.operation.ArchivePoint;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.operation.PipePath;
 import io.metastore.tools.terminal.StandardStreams;

@@ -63,13 +63,14 @@ public final class WriterRules {
         && archive.ends().stream().noneMatch(one -> one.role() == SeriesRole.PROMOTED)) {
       return decision(SeriesRole.MAIN, settledOr(archive, one -> one.role().claims()), List.of());
     }
-    var own = where(behind, one -> !one.role().claims());
-    own = own.size() == 1 ? own : List.of();
-    if (own.stream().anyMatch(one -> one.role() == SeriesRole.DEMOTED)) {
+    // Beside copies, a series that seems to be the cluster's own may be that of another copy.
+    List<ArchivedCluster> own = related.size() == 1 ? behind : List.of();
+    var sides = where(behind, one -> !one.role().claims());
+    if (sides.size() == 1 && sides.getFirst().role() == SeriesRole.DEMOTED) {
       return decision(SeriesRole.DEMOTED, List.of(), own);
     } else if (related.isEmpty() && member.descent().getAncestorsCount() > 0) {
       return decision(SeriesRole.CANDIDATE, lastMarks(contenders(archive)), own);
-    } else if (related.size() == 1 && own.size() == 1 && isWaiting(archive, own.getFirst())) {
+    } else if (own.size() == 1 && isWaiting(archive, own.getFirst())) {
       return decision(SeriesRole.CANDIDATE, own.getFirst().last().decision().getSilentList(), own);
     }
     return decision(SeriesRole.SIDE, lastMarks(archive.ends()), own);

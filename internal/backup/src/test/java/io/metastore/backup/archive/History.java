@@ -166,7 +166,7 @@ final class History {
       boolean nothingThere = newestContents() == 0 && production().revision() == 1;
       cluster.passesSince = cluster.passes ? cluster.passesSince : archive.clock;
       cluster.passes |= (wrote && (mayPass || nothingThere)) || (outwaited && down);
-      cluster.passed |= cluster.passes;
+      cluster.passed |= cluster.passes || hasContinuedAnother(cluster);
       return;
     }
     if (wrote && cluster.established) {
@@ -184,6 +184,13 @@ final class History {
   /** Returns true for a copy of production, and for the original if production is a copy. */
   private boolean isTwin(ModelCluster cluster) {
     return cluster.number != serving && cluster.descent.equals(production().descent);
+  }
+
+  /** A copy from before a gap continues the old series, whose points then have its data. */
+  private boolean hasContinuedAnother(ModelCluster cluster) {
+    String own = "-" + (char) ('A' + cluster.number);
+    return archive.series.stream()
+        .anyMatch(one -> one.writer() == cluster.number && !one.name().contains(own));
   }
 
   /** Returns true if no older cluster has written since this one began. */

@@ -59,7 +59,7 @@ final class HistoryChecks {
     if (history.clusters.stream().anyMatch(one -> one.passes) && history.interrupted.isEmpty()) {
       return;
     }
-    if (looksRejected()) {
+    if (looksRejected() || hasLostItsLastSnapshotToACopy()) {
       return;
     }
     Optional<ModelSeries> restored = restore(RestorePoint.NEWEST);
@@ -83,6 +83,13 @@ final class HistoryChecks {
         && history.archive.series.stream()
             .filter(one -> one.writer() == production.number)
             .anyMatch(one -> SeriesRole.of(one.decision()) == SeriesRole.DEMOTED);
+  }
+
+  /** A restore then warns, and takes a series that no copy has written. */
+  private boolean hasLostItsLastSnapshotToACopy() {
+    return !isArchivedWhole()
+        && history.clusters.stream()
+            .anyMatch(one -> one.passed && one.descent.equals(production.descent));
   }
 
   private boolean isArchivedWhole() {

@@ -128,7 +128,7 @@ record HistoryEvent(String text, boolean beginsWriting, BiPredicate<History, Rac
               false,
               (next, race) -> {
                 next.archive.delete(one.name());
-                next.clusters.forEach(cluster -> cluster.forget(one));
+                next.clusters.forEach(cluster -> cluster.forget(one, next.archive.series));
                 if (next.archive.series.stream().noneMatch(left -> left.writer() == one.writer())) {
                   // If the cluster still runs, it starts anew.
                   next.clusters.get(one.writer()).looked = 0;
@@ -143,7 +143,9 @@ record HistoryEvent(String text, boolean beginsWriting, BiPredicate<History, Rac
       List<HistoryEvent> events, History history, ModelCluster cluster) {
     ModelCluster.Open open = cluster.members[ModelCluster.LEADER];
     var own = history.archive.series.stream().filter(one -> one.writer() == cluster.number);
-    own.map(ModelSeries::name)
+    long newest = cluster.restorable == null ? 0 : cluster.restorable.getIndex();
+    own.filter(one -> one.end().getIndex() >= newest)
+        .map(ModelSeries::name)
         .filter(name -> open == null || name.equals(open.series()))
         .reduce((earlier, later) -> later)
         .ifPresent(name -> events.add(promotion(cluster.number, name)));

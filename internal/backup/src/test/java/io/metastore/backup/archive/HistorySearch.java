@@ -40,7 +40,7 @@ public final class HistorySearch {
               .filter(this::holds)
               .ifPresent(next -> extend(next, clusters, events - 1, left));
         }
-        for (int writes = 1; left > 0; writes++) {
+        for (int writes = 1; left > 0 && writes < HistoryEvent.NO_CRASH; writes++) {
           Optional<History> crashed = event.after(history, race, writes);
           if (crashed.isEmpty()) {
             break;
@@ -55,13 +55,14 @@ public final class HistorySearch {
 
   /** Checks random histories, in which any event may have mishaps. */
   HistorySearch draw(Random random, int count, int clusters, int events) {
+    List<Race> races = List.of(Race.values());
     for (int i = 0; i < count; i++) {
       History history = new History();
       while (history.events.size() < events) {
         // Otherwise all clusters would start at once, because there are so many ways to do so.
         int clustersNow = random.nextInt(3) == 0 ? clusters : 1;
         List<HistoryEvent> possible = HistoryEvent.following(history, clustersNow);
-        Race race = random.nextInt(3) == 0 ? Race.values()[random.nextInt(1, 4)] : Race.NONE;
+        Race race = random.nextInt(3) == 0 ? races.get(random.nextInt(1, 4)) : Race.NONE;
         int writes = random.nextInt(4) == 0 ? random.nextInt(1, 7) : HistoryEvent.NO_CRASH;
         Optional<History> next =
             possible.get(random.nextInt(possible.size())).after(history, race, writes);

@@ -117,13 +117,16 @@ final class ModelCluster {
   }
 
   /** Notes that a person has deleted a series. */
-  void forget(ModelSeries deleted) {
+  void forget(ModelSeries deleted, List<ModelSeries> left) {
     Open open = members[LEADER];
     if (open != null && open.series().equals(deleted.name())) {
       closeWriters();
     }
     if (deleted.end().equals(restorable)) {
       restorable = null;
+      for (ModelSeries one : left) {
+        restorable = one.writer() == number && one.snapshot() != null ? one.end() : restorable;
+      }
     }
   }
 

@@ -11,7 +11,6 @@ import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.location.Location;
 import io.metastore.backup.snapshot.SnapshotFile;
-import io.metastore.tools.ArchivePoint;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;

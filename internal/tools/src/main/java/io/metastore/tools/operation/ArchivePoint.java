@@ -1,4 +1,4 @@
-package io.metastore.tools;
+package io.metastore.tools.operation;
 
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.backup.BackupException;

@@ -1,4 +1,4 @@
-package io.metastore.tools;
+package io.metastore.tools.operation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;

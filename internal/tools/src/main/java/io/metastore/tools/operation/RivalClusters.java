@@ -1,4 +1,4 @@
-package io.metastore.tools;
+package io.metastore.tools.operation;
 
 import io.metastore.api.file.ShellWords;
 import io.metastore.backup.archive.ArchiveChoice;

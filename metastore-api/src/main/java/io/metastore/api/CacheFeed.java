@@ -4,6 +4,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.host.Backoff;
+import io.metastore.api.host.LastingLog;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * #stop()}.
  */
 final class CacheFeed {
-  private static final System.Logger LOG = System.getLogger(PrefixCache.class.getName());
+  private static final System.Logger LOG = LastingLog.of(PrefixCache.class);
 
   /** A busy cache is confirmed up to two intervals late, and one probe may fail. */
   private static final int PROBES_PER_STALENESS = 4;

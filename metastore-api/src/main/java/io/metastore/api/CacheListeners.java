@@ -1,5 +1,6 @@
 package io.metastore.api;
 
+import io.metastore.api.host.LastingLog;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -80,7 +81,7 @@ final class CacheListeners {
     } catch (Exception | Error e) {
       // Checked exceptions too: listeners in other languages throw them.
       if (!closed) {
-        System.getLogger(PrefixCache.class.getName())
+        LastingLog.of(PrefixCache.class)
             .log(System.Logger.Level.WARNING, "a listener failed; the cache continues", e);
       }
     }

@@ -5,6 +5,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.host.Backoff;
 import io.metastore.api.host.CheckReturnValue;
+import io.metastore.api.host.LastingLog;
 import io.metastore.api.host.TaskErrors;
 import java.time.Duration;
 import java.util.Collections;
@@ -216,7 +217,7 @@ public final class InstanceRegistry {
           }
           if (!reported) {
             reported = true;
-            System.getLogger(InstanceRegistry.class.getName())
+            LastingLog.of(InstanceRegistry.class)
                 .log(
                     System.Logger.Level.WARNING,
                     () -> put.key() + " is not registered, trying again: " + e.getMessage());

@@ -3,6 +3,7 @@ package io.metastore.api;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
+import io.metastore.api.host.LastingLog;
 import io.metastore.api.host.TaskErrors;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. The watch's thread is a daemon, so it does not keep the program alive.
  */
 public final class ListeningWatch implements AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(ListeningWatch.class.getName());
+  private static final System.Logger LOG = LastingLog.of(ListeningWatch.class);
 
   /** Number of polls in a row, of a second each, that find nothing before the thread ends. */
   private static final int IDLE_POLLS_MAX = 30;

@@ -3,6 +3,7 @@ package io.metastore.api;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.host.Backoff;
+import io.metastore.api.host.LastingLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -199,7 +200,7 @@ final class Tenure {
         } else if (e instanceof RefusedException && !warned) {
           // An outage needs no warning here: it ends the lease, or it ends in time.
           warned = true;
-          System.getLogger(Lock.class.getName())
+          LastingLog.of(Lock.class)
               .log(
                   System.Logger.Level.WARNING,
                   "cannot watch the key {0}, so its holder would not notice a deletion; trying"

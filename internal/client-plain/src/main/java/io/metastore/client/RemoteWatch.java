@@ -5,6 +5,7 @@ import io.metastore.api.Watch;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.host.Backoff;
+import io.metastore.api.host.LastingLog;
 import io.metastore.core.message.Event;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.ResponseHeader;
@@ -207,7 +208,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
 
   /** Ends the watch, because the store's history is not the one that the watch has followed. */
   private void endInOtherHistory(ResponseHeader now) {
-    System.getLogger(Watch.class.getName())
+    LastingLog.of(Watch.class)
         .log(
             System.Logger.Level.WARNING,
             "the store was restored or replaced: {0}; a watch has ended, so read its keys again",

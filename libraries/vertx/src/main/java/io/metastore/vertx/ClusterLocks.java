@@ -2,6 +2,7 @@ package io.metastore.vertx;
 
 import io.metastore.api.Lock.Held;
 import io.metastore.api.Metastore;
+import io.metastore.api.host.LastingLog;
 import io.vertx.core.Completable;
 import io.vertx.core.VertxException;
 import io.vertx.core.shareddata.Lock;
@@ -15,7 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The locks that one node holds or waits for. Each has a lease of its own. Thread-safe. */
 final class ClusterLocks implements AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(ClusterLocks.class.getName());
+  private static final System.Logger LOG = LastingLog.of(ClusterLocks.class);
 
   /** Joining the queue takes up to two writes, which would use up a shorter wait by themselves. */
   private static final long WAIT_MIN_MILLIS = 250;

@@ -6,6 +6,7 @@ import io.metastore.api.Metastore;
 import io.metastore.api.RemoteSetup;
 import io.metastore.api.TlsSource;
 import io.metastore.api.backup.BackupPlan;
+import io.metastore.api.host.LastingLog;
 import io.metastore.api.setting.StoreSetting;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,7 +38,7 @@ final class ClusterSettings {
   static final Duration TTL = Duration.ofSeconds(10);
   static final Duration JOIN_TIMEOUT = Duration.ofMinutes(2);
 
-  private static final System.Logger LOG = System.getLogger(ClusterSettings.class.getName());
+  private static final System.Logger LOG = LastingLog.of(ClusterSettings.class);
   private static final String PREFIX = "vertx.metastore.";
   private static final String RESOURCE = "vertx-metastore.properties";
   private static final List<String> REMOTE = List.of("endpoints", "username", "password");

@@ -10,6 +10,7 @@ import io.metastore.api.Txn;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
+import io.metastore.api.host.LastingLog;
 import io.vertx.core.Completable;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -27,7 +28,7 @@ import java.util.function.Supplier;
 
 /** The parts of a node from its join until it leaves. Thread-safe. */
 final class JoinedNode implements AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(JoinedNode.class.getName());
+  private static final System.Logger LOG = LastingLog.of(JoinedNode.class);
 
   /** Synchronous map in which Vert.x keeps the verticles that fail over, by their nodes. */
   private static final String FAILOVER_MAP = "__vertx.haInfo";

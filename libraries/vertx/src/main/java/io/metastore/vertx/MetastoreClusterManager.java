@@ -5,6 +5,7 @@ import io.metastore.api.Metastore;
 import io.metastore.api.RemoteSetup;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
+import io.metastore.api.host.LastingLog;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -44,8 +45,7 @@ import org.jspecify.annotations.Nullable;
  * synchronous maps do. Futures fail with the exceptions of {@link Metastore}.
  */
 public final class MetastoreClusterManager implements ClusterManager {
-  private static final System.Logger LOG =
-      System.getLogger(MetastoreClusterManager.class.getName());
+  private static final System.Logger LOG = LastingLog.of(MetastoreClusterManager.class);
   private static final Duration JOIN_PAUSE = Duration.ofMillis(200);
 
   private final String nodeId = UUID.randomUUID().toString();

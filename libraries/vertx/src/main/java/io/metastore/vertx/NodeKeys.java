@@ -9,6 +9,7 @@ import io.metastore.api.Txn;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnknownOutcomeException;
+import io.metastore.api.host.LastingLog;
 import io.metastore.api.host.TaskErrors;
 import io.vertx.core.Completable;
 import java.lang.System.Logger.Level;
@@ -32,7 +33,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * consumer whose registration has failed. Only a key that is too large is given up.
  */
 final class NodeKeys implements AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(NodeKeys.class.getName());
+  private static final System.Logger LOG = LastingLog.of(NodeKeys.class);
 
   /** Half of the operations that a transaction may have by default. */
   private static final int BATCH_MAX = 64;

@@ -3,6 +3,7 @@ package io.metastore.vertx;
 import io.metastore.api.PrefixCache;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
+import io.metastore.api.host.LastingLog;
 import io.vertx.core.spi.cluster.NodeListener;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -21,7 +22,7 @@ import java.util.function.Supplier;
  * returned. A node that is cut off from the store sees no nodes: it has lost Vert.x's quorum.
  */
 final class NodeView implements PrefixCache.Listener, AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(NodeView.class.getName());
+  private static final System.Logger LOG = LastingLog.of(NodeView.class);
 
   /** The listener calls the store, which may be electing a leader after the same failure. */
   private static final int ATTEMPTS_MAX = 3;

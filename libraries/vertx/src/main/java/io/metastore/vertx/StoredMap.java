@@ -14,6 +14,7 @@ import io.metastore.api.TxnResult;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnavailableException;
+import io.metastore.api.host.LastingLog;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -34,7 +35,7 @@ final class StoredMap<K, V> implements MapEntries<V> {
   /** TTL of an entry that never expires. */
   static final long FOREVER = 0;
 
-  private static final System.Logger LOG = System.getLogger(StoredMap.class.getName());
+  private static final System.Logger LOG = LastingLog.of(StoredMap.class);
 
   private final Metastore store;
 

@@ -129,7 +129,7 @@ public final class TaskErrors {
   }
 
   private static void report(Throwable failure) {
-    System.getLogger(TaskErrors.class.getName())
+    LastingLog.of(TaskErrors.class)
         .log(
             Level.ERROR,
             Thread.currentThread().getName() + " has failed, and starts again",

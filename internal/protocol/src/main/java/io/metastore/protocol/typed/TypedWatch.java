@@ -7,6 +7,7 @@ import io.metastore.api.WatchOutcome;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
+import io.metastore.api.host.LastingLog;
 import io.metastore.api.host.TaskErrors;
 import io.metastore.core.message.Event;
 import io.metastore.core.message.WatchProgressRequest;
@@ -284,7 +285,7 @@ final class TypedWatch implements Watch {
   }
 
   private static void warnOfAction(Throwable failure) {
-    System.getLogger(Watch.class.getName())
+    LastingLog.of(Watch.class)
         .log(System.Logger.Level.WARNING, "the action of a watch has failed", failure);
   }
 

@@ -1,5 +1,6 @@
 package io.metastore.api;
 
+import io.metastore.api.host.LastingLog;
 import io.metastore.api.host.RenewedLease;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -15,14 +16,27 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only the candidate's thread ends it, and always in this order: the work stops, {@code
  * onDeposed} runs, and the lease is revoked. Every other thread can only {@link #ask} for that and
- * wait. If the callbacks take too long, the lease is left to expire, as after a crash.
+ * wait. If the callbacks exceed a limit that the program has set, the lease is left to expire, as
+ * after a crash.
  *
  * <p>Thread-safe. The methods that say so belong to the candidate's thread.
  */
 final class Candidature {
-  private static final System.Logger LOG = System.getLogger(ElectionCandidate.class.getName());
+  private static final System.Logger LOG = LastingLog.of(ElectionCandidate.class);
 
-  private static final long LOOK_NANOS = 20_000_000;
+  private static final long LOOK_NANOS = 100_000_000;
+
+  /** Time after which a stop that still lasts is logged. Each further line waits twice as long. */
+  private static final long WARNING_NANOS = 10_000_000_000L;
+
+  /** Longest wait of a thread that resigns. {@code onDeposed} may be waiting for that thread. */
+  private static final long RESIGNATION_NANOS = 1_000_000_000;
+
+  /** Limit for the close of the store, unless the program has set one. */
+  private static final long STORE_CLOSE_NANOS = 10_000_000_000L;
+
+  /** Time for which the close of the store waits for an answer to the revocation. */
+  private static final long REVOCATION_NANOS = 1_000_000_000;
 
   /** Time for a callback that has asked for the end itself, until it is interrupted. */
   private static final long OWN_RETURN_NANOS = 500_000_000;
@@ -31,15 +45,18 @@ final class Candidature {
   private static final long SLACK_NANOS = 1_000_000_000;
 
   private final String election;
-  private final Duration limit;
+  private final @Nullable Duration limit;
+  private final RecipeSession session;
   private final Thread owner = Thread.currentThread();
-  // Open when the callbacks have returned.
+  // Open when the callbacks have returned, or are no longer awaited.
   private final CountDownLatch stopped = new CountDownLatch(1);
   // Open when the lease is closed, or left to expire.
   private final CountDownLatch over = new CountDownLatch(1);
   private volatile @Nullable Lease lease;
   // Written once, under lock.
   private volatile long askedNanos;
+  // Set by a close of the store that has waited in vain, so that a second close does not.
+  private volatile boolean leftByStore;
 
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, like the next fields. Null unless the candidate has won.
@@ -48,10 +65,15 @@ final class Candidature {
   // False during the clean-up, which gets no interrupt.
   private boolean interruptible = true;
 
-  /** Begins a pass on the candidate's thread. */
-  Candidature(String election, Duration limit) {
+  /**
+   * Begins a pass on the candidate's thread.
+   *
+   * @param limit time for the callbacks to return after a request to end; null for no limit
+   */
+  Candidature(String election, @Nullable Duration limit, RecipeSession session) {
     this.election = election;
     this.limit = limit;
+    this.session = session;
   }
 
   /** Takes over the lease, and returns it. For the candidate's thread. */
@@ -87,6 +109,15 @@ final class Candidature {
     lock.lock();
     try {
       return asked;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean hasWon() {
+    lock.lock();
+    try {
+      return tenure != null;
     } finally {
       lock.unlock();
     }
@@ -146,26 +177,35 @@ final class Candidature {
 
   private void startTimer(boolean askedByOwner) {
     try {
-      Background.start("candidate-stop", () -> limitCallbacks(askedByOwner));
+      Background.start("candidate-stop", () -> observeCallbacks(askedByOwner));
     } catch (OutOfMemoryError noThread) {
-      // The program must still be told. Those who wait have a limit of their own.
+      // The program must still be told. Those who wait keep to the limit themselves.
     }
   }
 
-  private void limitCallbacks(boolean askedByOwner) {
+  private void observeCallbacks(boolean askedByOwner) {
     boolean interrupted = !askedByOwner;
+    long warningDueNanos = WARNING_NANOS;
     try {
       while (!stopped.await(LOOK_NANOS, TimeUnit.NANOSECONDS)) {
         long waited = System.nanoTime() - askedNanos;
         if (isOwnerEndingTheJvm()) {
           giveUp(Level.INFO, "has called System.exit");
           return;
-        } else if (waited >= Arguments.timeoutNanos(limit)) {
+        } else if (limit != null && waited >= Arguments.timeoutNanos(limit)) {
           giveUp(Level.WARNING, "has not stopped within " + limit.toMillis() + " ms");
           return;
         } else if (!interrupted && waited >= OWN_RETURN_NANOS) {
           interrupted = true;
           interrupt();
+        } else if (waited >= warningDueNanos) {
+          warningDueNanos *= 2;
+          LOG.log(
+              Level.WARNING,
+              "the leader of the election {0} is still stopping after {1} s, because onElected or"
+                  + " onDeposed has not returned; withStopTimeout sets a limit for that",
+              election,
+              String.valueOf(TimeUnit.NANOSECONDS.toSeconds(waited)));
         }
       }
     } catch (InterruptedException e) {
@@ -173,10 +213,7 @@ final class Candidature {
     }
   }
 
-  /**
-   * That call waits for the shutdown hooks, and never returns. If a hook waited for the whole
-   * limit, the program's other threads would work on beside the next leader.
-   */
+  /** That call waits for the shutdown hooks, and never returns. So no hook may wait for it. */
   private boolean isOwnerEndingTheJvm() {
     return Arrays.stream(owner.getStackTrace())
         .anyMatch(
@@ -200,6 +237,7 @@ final class Candidature {
         LOG.log(level, "the leader of the election {0} {1}, and keeps its key", election, reason);
       }
     } finally {
+      stopped.countDown();
       over.countDown();
     }
   }
@@ -221,32 +259,72 @@ final class Candidature {
     stopped.countDown();
     Lease own = lease;
     if (own != null) {
-      Background.despiteInterrupt(own::close);
+      Background.despiteInterrupt(hasWon() ? () -> session.resign(own) : own::close);
     }
     over.countDown();
   }
 
-  /**
-   * Waits for the end that was asked for, for a limited time. A callback does not wait for itself.
-   * An interrupt ends the wait, because {@code onDeposed} may be waiting for the caller; the thread
-   * stays interrupted.
-   */
-  void awaitEnd() {
-    try {
-      long nanos = Math.min(Arguments.timeoutNanos(limit), Long.MAX_VALUE - SLACK_NANOS);
-      long left = nanos + SLACK_NANOS - (System.nanoTime() - askedNanos);
-      boolean unused = isOwner() || over.await(left, TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+  /** Asks for the end, and waits for it up to the limit. */
+  void end() {
+    endWithin(limitNanos(Long.MAX_VALUE));
   }
 
-  /** Asks for the end and waits for it, also on a thread that is interrupted already. */
-  void end() {
+  /** Asks for the end, and waits for it only for a moment. The order of the end stays the same. */
+  void resign() {
+    endWithin(RESIGNATION_NANOS);
+  }
+
+  /** Also waits on a thread that is interrupted already. */
+  private void endWithin(long nanos) {
     Background.despiteInterrupt(
         () -> {
           ask();
-          awaitEnd();
+          await(over, askedNanos, nanos);
         });
+  }
+
+  /**
+   * Waits for the callbacks while the store closes. This wait always has a limit: a program may
+   * close its store without regard to a candidate whose work never returns.
+   *
+   * @param sinceNanos the time at which the close has begun
+   */
+  void awaitCallbacks(long sinceNanos) {
+    if (hasWon() && !leftByStore && !await(stopped, sinceNanos, limitNanos(STORE_CLOSE_NANOS))) {
+      leftByStore = true;
+      LOG.log(
+          Level.WARNING,
+          "the store closes although the leader of the election {0} has not stopped, so the next"
+              + " leader begins when its lease expires; to wait for it, close the candidate first",
+          election);
+    }
+  }
+
+  /** Waits while the store closes until the key is gone, unless the store is silent. */
+  void awaitRevocation(long sinceNanos) {
+    if (stopped.getCount() == 0 || !hasWon()) {
+      await(over, sinceNanos, REVOCATION_NANOS);
+    }
+  }
+
+  private long limitNanos(long otherwise) {
+    return limit == null
+        ? otherwise
+        : Math.min(Arguments.timeoutNanos(limit), Long.MAX_VALUE - SLACK_NANOS) + SLACK_NANOS;
+  }
+
+  /**
+   * Returns false if the time has passed before a step. A callback does not wait for itself. An
+   * interrupt ends the wait, because {@code onDeposed} may be waiting for the caller; the thread
+   * stays interrupted.
+   */
+  private boolean await(CountDownLatch step, long sinceNanos, long nanos) {
+    try {
+      return isOwner()
+          || step.await(nanos - (System.nanoTime() - sinceNanos), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return true;
+    }
   }
 }

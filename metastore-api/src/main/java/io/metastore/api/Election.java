@@ -23,17 +23,15 @@ import org.jspecify.annotations.Nullable;
  * clients of etcd can take part. Thread-safe.
  */
 public final class Election {
-  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
-
   private final Metastore store;
   private final ContenderQueue queue;
-  private final Duration stopTimeout;
+  private final @Nullable Duration stopTimeout;
 
   Election(Metastore store, String name) {
-    this(store, new ContenderQueue(store, name), STOP_TIMEOUT);
+    this(store, new ContenderQueue(store, name), null);
   }
 
-  private Election(Metastore store, ContenderQueue queue, Duration stopTimeout) {
+  private Election(Metastore store, ContenderQueue queue, @Nullable Duration stopTimeout) {
     this.store = store;
     this.queue = queue;
     this.stopTimeout = stopTimeout;
@@ -78,16 +76,18 @@ public final class Election {
     }
 
     /**
-     * Resigns. The leadership of a {@linkplain #join candidate} ends as with {@link
-     * ElectionCandidate#close()}, and the candidate then queues again. If the store cannot be
-     * reached, the resignation is repeated in the background. Closing twice is harmless.
+     * Resigns. If the store cannot be reached, the resignation is repeated in the background.
+     * Closing twice is harmless.
+     *
+     * <p>A {@linkplain #join candidate} gives up its key after its callbacks have returned, and
+     * then queues again. This method waits for that for a second at most.
      */
     @Override
     public void close() {
       if (candidature == null) {
         super.close();
       } else {
-        candidature.end();
+        candidature.resign();
       }
     }
   }
@@ -206,10 +206,14 @@ public final class Election {
   }
 
   /**
-   * Returns the same election with another limit for the stop of a {@linkplain #join candidate's}
-   * leadership; the default is 10 seconds. If {@code onElected} and {@code onDeposed} have not
-   * returned by then, the candidate logs a warning and stops renewing its lease. The next leader
-   * begins when that lease expires, or when the callbacks return.
+   * Returns the same election with a limit for the stop of a {@linkplain #join candidate's}
+   * leadership. If {@code onElected} and {@code onDeposed} have not returned by then, the candidate
+   * logs a warning and stops renewing its lease. The next leader begins when that lease expires, or
+   * when the callbacks return.
+   *
+   * <p>By default there is no limit: the leader keeps its key until the callbacks have returned,
+   * and logs warnings after 10 seconds. But then the close of the store waits for only 10 seconds,
+   * and leaves the lease to expire. So close the candidate before its store.
    *
    * @throws IllegalArgumentException if the time is not positive
    */
@@ -229,7 +233,7 @@ public final class Election {
    * <p>A leadership ends when it is lost, when {@code onElected} throws, or when the program closes
    * the leadership, the candidate or the store. The order is always the same: {@code onElected} is
    * interrupted if it still runs, {@code onDeposed} runs, and then the candidate gives up its key.
-   * That may take up to the {@linkplain #withStopTimeout stop timeout}.
+   * The callbacks may take any time, unless a {@linkplain #withStopTimeout stop timeout} is set.
    *
    * <p>A callback may close any of the three. If {@code onElected} does so, it has half a second to
    * return before it is interrupted. If a callback closes the store or calls {@link System#exit},

@@ -2,6 +2,7 @@ package io.metastore.api;
 
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.host.Backoff;
+import io.metastore.api.host.LastingLog;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -22,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. The candidate's thread is a daemon, so it does not keep the program alive.
  */
 public final class ElectionCandidate implements AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(ElectionCandidate.class.getName());
+  private static final System.Logger LOG = LastingLog.of(ElectionCandidate.class);
 
   private final ContenderQueue queue;
-  private final Duration stopTimeout;
+  private final @Nullable Duration stopTimeout;
   private final Bytes value;
   private final Consumer<Election.Leadership> onElected;
   private final Runnable onDeposed;
@@ -45,7 +46,7 @@ public final class ElectionCandidate implements AutoCloseable {
 
   private ElectionCandidate(
       ContenderQueue queue,
-      Duration stopTimeout,
+      @Nullable Duration stopTimeout,
       Bytes value,
       Consumer<Election.Leadership> onElected,
       Runnable onDeposed) {
@@ -59,7 +60,7 @@ public final class ElectionCandidate implements AutoCloseable {
 
   static ElectionCandidate start(
       ContenderQueue queue,
-      Duration stopTimeout,
+      @Nullable Duration stopTimeout,
       Bytes value,
       Consumer<Election.Leadership> onElected,
       Runnable onDeposed) {
@@ -118,7 +119,7 @@ public final class ElectionCandidate implements AutoCloseable {
     leave();
     Backoff backoff = Backoff.forOutage();
     while (!closed) {
-      Candidature own = new Candidature(queue.name(), stopTimeout);
+      Candidature own = new Candidature(queue.name(), stopTimeout, session);
       candidature = own;
       try {
         campaignAndLead(own);
@@ -201,8 +202,9 @@ public final class ElectionCandidate implements AutoCloseable {
 
   /**
    * Leaves the election. A leader's work is interrupted, {@code onDeposed} runs, and then the
-   * leader resigns. Waits for all that up to the {@linkplain Election#withStopTimeout stop
-   * timeout}, unless a callback is the caller. Closing twice is harmless.
+   * leader resigns. Waits for all that, unless a callback is the caller or has called {@link
+   * System#exit}. Only a {@linkplain Election#withStopTimeout stop timeout} limits the wait, so the
+   * callbacks must not wait for the calling thread. Closing twice is harmless.
    */
   @Override
   public void close() {

@@ -100,6 +100,11 @@ final class RecipeSession implements RecipeSlot.Content {
     candidatures.remove(candidature);
   }
 
+  /** See {@link RecipeSlot#resignBy}. */
+  void resign(Lease ofLeader) {
+    slot.resign(ofLeader);
+  }
+
   boolean isClosing() {
     return slot.isClosing();
   }
@@ -113,6 +118,7 @@ final class RecipeSession implements RecipeSlot.Content {
 
   @Override
   public void beforeClose() {
+    long began = System.nanoTime();
     List<Candidature> ending = List.copyOf(candidatures);
     ending.forEach(Candidature::askAsLoss);
     List<CompletableFuture<Void>> leaving = new ArrayList<>(waiters.values());
@@ -122,6 +128,11 @@ final class RecipeSession implements RecipeSlot.Content {
     Background.await(spares.closeAll(), SPARES_DELAY_MAX);
     Background.await(
         CompletableFuture.allOf(leaving.toArray(CompletableFuture<?>[]::new)), WAITERS_DELAY_MAX);
-    Background.despiteInterrupt(() -> ending.forEach(Candidature::awaitEnd));
+    Background.despiteInterrupt(
+        () -> {
+          ending.forEach(each -> each.awaitCallbacks(began));
+          long stopped = System.nanoTime();
+          ending.forEach(each -> each.awaitRevocation(stopped));
+        });
   }
 }

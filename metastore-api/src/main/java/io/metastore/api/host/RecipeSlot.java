@@ -1,10 +1,12 @@
 package io.metastore.api.host;
 
+import io.metastore.api.Lease;
 import io.metastore.api.error.RefusedException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,8 @@ public final class RecipeSlot {
   private final AtomicReference<@Nullable Content> content = new AtomicReference<>();
   // Written before beforeClose() reads the content.
   private volatile boolean closing;
+  // Written by the thread that stops a framework.
+  private volatile Consumer<Lease> resignation = Lease::close;
 
   /** Creates an empty slot, with the timer for {@link #delay}. */
   public RecipeSlot(Function<Duration, CompletableFuture<Void>> timer) {
@@ -44,6 +48,19 @@ public final class RecipeSlot {
     } catch (RefusedException closed) {
       return CompletableFuture.failedFuture(closed);
     }
+  }
+
+  /**
+   * Replaces the last step of each leadership of a candidate, which closes the leader's lease. A
+   * framework delays that step while work of the leader runs outside the candidate's callbacks.
+   */
+  public void resignBy(Consumer<Lease> step) {
+    resignation = step;
+  }
+
+  /** Gives up the lease of a leader whose callbacks have returned. */
+  public void resign(Lease ofLeader) {
+    resignation.accept(ofLeader);
   }
 
   /** Returns true once the store has begun to close. */

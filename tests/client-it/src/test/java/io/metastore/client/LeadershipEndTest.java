@@ -269,6 +269,9 @@ final class LeadershipEndTest {
       }
       if (!way.isByWork() && !way.isLoss()) {
         assertFalse(leadership.isLeading(), name);
+      }
+      // A resignation waits only for a moment, which a busy machine may exceed.
+      if (way == Way.CLOSE_CANDIDATE || way == Way.CLOSE_STORE) {
         assertEquals(!blocks(), events.contains("stopped"), name + ": when close has returned");
       }
     }

@@ -1,0 +1,111 @@
+package io.metastore.client;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.Election;
+import io.metastore.api.ElectionCandidate;
+import io.metastore.api.Keys;
+import io.metastore.api.Metastore;
+import io.metastore.api.Range;
+import io.metastore.testkit.Await;
+import io.metastore.testkit.network.Link;
+import io.metastore.testkit.network.LinkFault;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** How long each close waits for a leader that has no stop timeout. */
+@Tag("long")
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class LeaderWaitsTest {
+  private static final Duration TTL = Duration.ofSeconds(8);
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  /** Time for a close that takes a second, on a busy machine. */
+  private static final Duration SOON = Duration.ofSeconds(8);
+
+  private final Metastore server = Patient.openServer();
+  private final CompletableFuture<Election.Leadership> term = new CompletableFuture<>();
+  private final CompletableFuture<Void> drained = new CompletableFuture<>();
+  private final CompletableFuture<Election.Leadership> next = new CompletableFuture<>();
+
+  @AfterEach
+  void close() {
+    drained.complete(null);
+    server.close();
+  }
+
+  @Test
+  void leaderKeepsItsKeyForAStopOfAnyLength() throws Exception {
+    ElectionCandidate first = lead(server, TTL, drained::join);
+    queueNext();
+    FutureTask<Void> closing = new FutureTask<>(first::close, null);
+    Thread.ofPlatform().start(closing);
+    assertThrows(TimeoutException.class, () -> closing.get(20, TimeUnit.SECONDS));
+    assertFalse(next.isDone());
+    drained.complete(null);
+    closing.get();
+    next.get();
+  }
+
+  @Test
+  void resignationReturnsWhileOnDeposedWaitsForItsThread() throws Exception {
+    var unused = lead(server, HOUR, drained::join);
+    queueNext();
+    assertEndsSoon(term.get()::close);
+    drained.complete(null);
+    next.get();
+  }
+
+  @Test
+  void storeClosesAlthoughItsLeaderNeverStops() throws Exception {
+    Metastore own = Patient.connect(server);
+    var unused = lead(own, TTL, drained::join);
+    queueNext();
+    own.close();
+    assertEndsSoon(own::close);
+    next.get();
+  }
+
+  @Test
+  void storeWithALeaderClosesSoonAtASilentServer() throws Exception {
+    InetAddress local = InetAddress.getLoopbackAddress();
+    int port = server.endpoints().getFirst().getPort();
+    try (Link link =
+        Link.open(new InetSocketAddress(local, 0), new InetSocketAddress(local, port))) {
+      Metastore own = Metastore.connect(Patient.to("http://127.0.0.1:" + link.address().getPort()));
+      var unused = lead(own, HOUR, () -> {});
+      link.setFault(new LinkFault.Cut());
+      assertEndsSoon(own::close);
+    }
+  }
+
+  private ElectionCandidate lead(Metastore store, Duration ttl, Runnable onDeposed) {
+    ElectionCandidate first =
+        store.election("/leader").withTtl(ttl).join("first", term::complete, onDeposed);
+    term.join();
+    return first;
+  }
+
+  private void queueNext() {
+    var unused = server.election("/leader").join("next", next::complete, () -> {});
+    Await.until("two queue", () -> server.range(Range.of(Keys.prefix("/leader/"))).count() == 2);
+  }
+
+  private static void assertEndsSoon(Runnable close) {
+    long began = System.nanoTime();
+    close.run();
+    Duration taken = Duration.ofNanos(System.nanoTime() - began);
+    assertTrue(taken.compareTo(SOON) < 0, taken::toString);
+  }
+}

@@ -101,14 +101,26 @@ final class RetryingCall<Q extends Message, R extends Message> implements Endpoi
 
   private void begin() {
     failover.add(this);
-    var unused =
-        answer.whenComplete(
-            (response, failure) -> {
-              failover.remove(this);
-              retryTimer.cancel();
-              attempts.values().forEach(Attempt::cancel);
-            });
     attempt();
+  }
+
+  private void succeed(R response) {
+    if (answer.complete(response)) {
+      end();
+    }
+  }
+
+  private void fail(Throwable failure) {
+    if (answer.completeExceptionally(failure)) {
+      end();
+    }
+  }
+
+  /** No dependent of the answer: a caller that wakes from its wait would run it too. */
+  private void end() {
+    failover.remove(this);
+    retryTimer.cancel();
+    attempts.values().forEach(Attempt::cancel);
   }
 
   /** Sends the request, with the token of the connection's user if there is one. */
@@ -127,7 +139,7 @@ final class RetryingCall<Q extends Message, R extends Message> implements Endpoi
               if (failure == null) {
                 attempt(token);
               } else if (attempts.isEmpty()) {
-                answer.completeExceptionally(failure);
+                fail(failure);
               }
             });
   }
@@ -152,7 +164,7 @@ final class RetryingCall<Q extends Message, R extends Message> implements Endpoi
 
   @Override
   public void abort() {
-    answer.completeExceptionally(
+    fail(
         MetastoreException.of(
             isSent() ? ErrorCode.TIMEOUT_DUE_TO_CONNECTION_LOST : ErrorCode.STOPPED));
   }
@@ -160,7 +172,7 @@ final class RetryingCall<Q extends Message, R extends Message> implements Endpoi
   @Override
   public void giveUp(MetastoreException failure) {
     if (!isSent()) {
-      answer.completeExceptionally(failure);
+      fail(failure);
     }
   }
 
@@ -183,12 +195,12 @@ final class RetryingCall<Q extends Message, R extends Message> implements Endpoi
         && deadline.timeRemaining(TimeUnit.NANOSECONDS) > retry.toNanos()) {
       retryTimer.set(retry, this::attempt);
     } else if (status.getCode() == Status.Code.UNIMPLEMENTED && method.isOptional()) {
-      answer.completeExceptionally(MetastoreException.of(ErrorCode.NOT_CAPABLE));
+      fail(MetastoreException.of(ErrorCode.NOT_CAPABLE));
     } else if (attempts.isEmpty() || !memberFailed) {
       ErrorCode code = StatusErrors.code(status);
       // gRPC tells only a probe why there is no connection, not a call that waits for one.
       Throwable obstacle = failed.sent ? null : failover.obstacleCause().orElse(null);
-      answer.completeExceptionally(
+      fail(
           turnedAway
               ? new UnavailableException(code, code.text())
               : Failures.withCause(StatusErrors.of(status, failed.sent), obstacle));
@@ -264,7 +276,7 @@ final class RetryingCall<Q extends Message, R extends Message> implements Endpoi
         failover.answered();
       }
       if (response != null && (status.isOk() || descriptor.getType() != MethodType.UNARY)) {
-        answer.complete(response);
+        succeed(response);
       } else if (connection.isClosed() && !sent) {
         abort();
       } else if (!answer.isDone()) {

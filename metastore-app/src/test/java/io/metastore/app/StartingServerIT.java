@@ -2,6 +2,7 @@ package io.metastore.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,12 +10,15 @@ import io.metastore.testkit.network.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands that a script runs before its server has opened the port. */
 final class StartingServerIT {
@@ -36,6 +40,25 @@ final class StartingServerIT {
       server.awaitServing();
       assertEquals(0, put.get().exitCode(), put.get()::toString);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"put k v", "get k --user=root:secret", "status"})
+  void aCommandWaitsAtAClosedPortForItsWholeTimeout(String command) throws Exception {
+    long began = System.nanoTime();
+    Command run = begin(command + " --endpoints=127.0.0.1:" + FreePorts.next()).get();
+    assertTrue(System.nanoTime() - began >= Duration.ofMillis(6500).toNanos(), run::toString);
+    assertEquals(command.equals("status") ? 2 : 7, run.exitCode(), run::toString);
+  }
+
+  @Test
+  void aCommandThatWaitsAtAClosedPortPrintsOneHintAndThenTheFailure() throws Exception {
+    Command put = begin("put k v --endpoints=127.0.0.1:" + FreePorts.next()).get();
+    assertLinesMatch(
+        List.of(
+            "metastore: still waiting for a server.*the port is closed. Start.*",
+            "metastore: http.*the port is closed. Start.*"),
+        put.errors().lines().toList());
   }
 
   @Test

@@ -11,16 +11,12 @@ import io.metastore.core.task.Failures;
 import io.metastore.protocol.Diagnosis;
 import io.metastore.protocol.Obstacle;
 import java.net.URI;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
 
 /**
- * Client for the command line. A program waits for a server that restarts. A command does so only
- * after it has reached a server. Until then its calls fail early if each endpoint has a closed port
- * or fails in TLS, because that is usually a mistake in the command.
+ * Client for the command line. Until it has reached a server, its calls fail at once if each
+ * endpoint fails in TLS, because that is usually a mistake in the command. At a closed port they
+ * wait until their timeout, as those of a program do, and the user gets a hint meanwhile.
  */
 public final class CommandClient {
   private CommandClient() {}
@@ -28,12 +24,12 @@ public final class CommandClient {
   /**
    * Connects as {@link Metastore#connect(ConnectOptions)} does.
    *
-   * @param startWait time for which a closed port may be that of a server that is starting
+   * @param hints gets the obstacles and their remedies once, if calls wait at closed ports
    */
-  public static Metastore connect(ConnectOptions options, Duration startWait) {
+  public static Metastore connect(ConnectOptions options, Consumer<String> hints) {
     RemoteSetup setup = RemoteSetup.of(options);
     GrpcPort port = new GrpcPort(setup);
-    port.failFast(startWait);
+    port.beginCommand(new FirstContact(hints));
     return GrpcProvider.over(port, setup);
   }
 
@@ -52,12 +48,7 @@ public final class CommandClient {
   }
 
   /** Returns the failure of calls for which each endpoint has failed. */
-  static MetastoreException unreachable(List<URI> endpoints, Map<URI, Diagnosis> failures) {
-    String message =
-        endpoints.stream()
-            .map(url -> Objects.requireNonNull(failures.get(url)).text())
-            .distinct()
-            .collect(Collectors.joining(" "));
+  static MetastoreException unreachable(String message) {
     return Failures.withCause(
         new UnavailableException(ErrorCode.TIMEOUT, message), new Unreachable());
   }

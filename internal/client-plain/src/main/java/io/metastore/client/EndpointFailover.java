@@ -4,14 +4,9 @@ import io.grpc.Status;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberListResponse;
-import io.metastore.protocol.Diagnosis;
-import io.metastore.protocol.Obstacle;
-import java.net.URI;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -66,10 +61,8 @@ final class EndpointFailover {
   private boolean searching;
   // Index of the endpoint that the search probes next.
   private int next;
-  // For a command that no server has answered yet: the endpoints that waiting would not mend.
-  private @Nullable Map<URI, Diagnosis> hopeless;
-  // The time until which such a command waits at a closed port.
-  private long startWaitEndNanos;
+  // Null unless this is a command that no server has answered yet.
+  private @Nullable FirstContact firstContact;
 
   EndpointFailover(ClusterConnection connection, EndpointList endpoints, Duration requestTimeout) {
     this.connection = connection;
@@ -97,36 +90,25 @@ final class EndpointFailover {
     return outage.cause();
   }
 
-  /**
-   * Makes calls fail as soon as each endpoint has a definite obstacle, until a server answers.
-   *
-   * @param startWait time before which a closed port does not count
-   */
-  void failFast(Duration startWait) {
-    hopeless = new HashMap<>();
-    startWaitEndNanos = System.nanoTime() + startWait.toNanos();
+  /** Makes this the client of a command, whose failures have remedies until a server answers. */
+  void beginCommand(FirstContact contact) {
+    firstContact = contact;
   }
 
   /** Records that a server has answered. From then on, calls wait for a server that restarts. */
   void answered() {
-    hopeless = null;
+    firstContact = null;
+  }
+
+  /** Returns the failure of a command for which each endpoint has a closed port or fails in TLS. */
+  Optional<MetastoreException> unreachable() {
+    return Optional.ofNullable(firstContact).flatMap(contact -> contact.failure(endpoints.urls()));
   }
 
   private void giveUpIfHopeless(EndpointChannel endpoint, Status status) {
-    Map<URI, Diagnosis> failures = hopeless;
-    if (failures == null) {
-      return;
-    }
-    Obstacle obstacle = Obstacle.of(status.getCause());
-    boolean definite =
-        MissingTls.REFUSAL.equals(status.getDescription())
-            || obstacle.isOfTls()
-            || (obstacle.isDefinite() && System.nanoTime() - startWaitEndNanos >= 0);
-    failures.compute(
-        endpoint.url(), (url, old) -> definite ? CommandClient.diagnose(url, status) : null);
-    if (failures.keySet().containsAll(endpoints.urls())) {
-      var failure = CommandClient.unreachable(endpoints.urls(), failures);
-      List.copyOf(traffic).forEach(each -> each.giveUp(failure));
+    if (firstContact != null && firstContact.failed(endpoint.url(), status, endpoints.urls())) {
+      unreachable()
+          .ifPresent(failure -> List.copyOf(traffic).forEach(each -> each.giveUp(failure)));
     }
   }
 

@@ -29,10 +29,10 @@ final class GrpcPort implements StorePort, AutoCloseable {
     return guard.failure();
   }
 
-  /** See {@link EndpointFailover#failFast}. To be called before the first call. */
-  void failFast(Duration startWait) {
+  /** See {@link EndpointFailover#beginCommand}. To be called before the first call. */
+  void beginCommand(FirstContact contact) {
     ClusterConnection connection = guard.connection();
-    connection.execute(() -> connection.failover().failFast(startWait));
+    connection.execute(() -> connection.failover().beginCommand(contact));
   }
 
   /** Returns the URLs of the present endpoints. */

@@ -198,13 +198,18 @@ final class RetryingCall<Q extends Message, R extends Message> implements Endpoi
       fail(MetastoreException.of(ErrorCode.NOT_CAPABLE));
     } else if (attempts.isEmpty() || !memberFailed) {
       ErrorCode code = StatusErrors.code(status);
-      // gRPC tells only a probe why there is no connection, not a call that waits for one.
-      Throwable obstacle = failed.sent ? null : failover.obstacleCause().orElse(null);
-      fail(
-          turnedAway
-              ? new UnavailableException(code, code.text())
-              : Failures.withCause(StatusErrors.of(status, failed.sent), obstacle));
+      fail(turnedAway ? new UnavailableException(code, code.text()) : failure(failed, status));
     }
+  }
+
+  private MetastoreException failure(Attempt failed, Status status) {
+    MetastoreException failure = StatusErrors.of(status, failed.sent);
+    // gRPC tells only a probe why there is no connection, not a call that waits for one.
+    return failed.sent
+        ? failure
+        : failover
+            .unreachable()
+            .orElseGet(() -> Failures.withCause(failure, failover.obstacleCause().orElse(null)));
   }
 
   /**

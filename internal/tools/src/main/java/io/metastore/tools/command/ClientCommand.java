@@ -6,7 +6,6 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.client.CommandClient;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.context.AccessFlags;
-import io.metastore.tools.context.ClusterAccess;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.CommandOutput;
 import io.metastore.tools.terminal.OutputRow;
@@ -15,7 +14,6 @@ import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -35,9 +33,6 @@ import picocli.CommandLine.Spec;
  * and inherit its flags.
  */
 abstract class ClientCommand implements Callable<Integer> {
-  /** Time for a server that a script has just started to open its port. */
-  private static final Duration START_WAIT = Duration.ofSeconds(2);
-
   @Spec private @Nullable CommandSpec spec;
   @Mixin private AccessFlags access = new AccessFlags();
 
@@ -60,7 +55,6 @@ abstract class ClientCommand implements Callable<Integer> {
   private @Nullable CommandOutput output;
   private @Nullable ClusterSurvey survey;
   private String endpoints = "";
-  private boolean patient;
 
   /** Work without a cluster, which returns the exit code. */
   @FunctionalInterface
@@ -79,7 +73,7 @@ abstract class ClientCommand implements Callable<Integer> {
       order = 108,
       scope = ScopeType.INHERIT,
       paramLabel = "<duration>",
-      description = "Time limit of each request. Default: 7s, and 2s at a closed port")
+      description = "Time limit of each request. Default: 7s")
   final void timeout(@Nullable String value) {
     access.set("command-timeout", value);
   }
@@ -148,22 +142,18 @@ abstract class ClientCommand implements Callable<Integer> {
     return failure.exitCode();
   }
 
-  /** Makes the command wait at a closed port for its whole timeout, as with an explicit one. */
-  final void bePatient() {
-    patient = true;
+  private void hint(String obstacles) {
+    streams().err().println(SafeText.of("metastore: still waiting for a server. " + obstacles));
   }
 
   /** Runs work with a connection, prints its failure, and returns the exit code. */
   final int connected(ClusterWork work) throws IOException {
     return locally(
         () -> {
-          ClusterAccess cluster = access.resolve(streams());
-          ConnectOptions options = cluster.connection(streams());
-          boolean waits = patient || cluster.get("command-timeout").isPresent();
-          Duration startWait = waits ? options.requestTimeout() : START_WAIT;
+          ConnectOptions options = access.resolve(streams()).connection(streams());
           endpoints =
               options.endpoints().stream().map(URI::toString).collect(Collectors.joining(","));
-          try (Metastore store = CommandClient.connect(options, startWait);
+          try (Metastore store = CommandClient.connect(options, this::hint);
               OverviewClient reports = new OverviewClient(options)) {
             survey = new ClusterSurvey(store, reports, options);
             return work.run(store);

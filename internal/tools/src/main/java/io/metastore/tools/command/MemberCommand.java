@@ -181,8 +181,6 @@ final class MemberCommand extends ClientCommand {
           @Nullable Path replicas,
       @Mixin ConsentFlags consent)
       throws IOException {
-    // A deployment's hook runs this while members restart, and is not repeated.
-    bePatient();
     return locally(
         () -> {
           Optional<String> needless =

@@ -118,6 +118,24 @@ final class SpringExampleIT {
     all.forEach(instance -> assertFalse(instance.log().contains("raft.server."), instance::log));
   }
 
+  @Test
+  void buildWithAotStartsNoMemberAndItsResultRuns() throws Exception {
+    ExampleProject project = ExampleProject.copy("spring-boot", folder.resolveSibling("aot"));
+    Program.run(
+        project.folder(), "mvn", "compile", "spring-boot:process-aot", "package", "-DskipTests");
+    assertFalse(Files.exists(project.folder().resolve("data")));
+    for (int number = 1; number <= 2; number++) {
+      String line =
+          "java -Dspring.aot.enabled=true -jar ../aot/target/reports.jar"
+              + " --metastore.embedded.directory=aot/app%1$d --instance=%1$d";
+      start(line.formatted(number), number, FreePorts.next());
+    }
+    awaitAll("AOT-processed");
+    awaitReport("Sales");
+    change(running.getFirst(), "Stock");
+    awaitReport("Stock");
+  }
+
   private Instance start(int number, int clientPort) throws IOException {
     return start(GUIDE.command("--instance=" + number), number, clientPort);
   }

@@ -6,6 +6,7 @@ import io.metastore.spring.store.MetastoreProperties;
 import io.metastore.spring.store.StoreOpener;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.boot.context.event.ApplicationFailedEvent;
@@ -13,6 +14,7 @@ import org.springframework.boot.context.event.ApplicationPreparedEvent;
 import org.springframework.boot.context.event.SpringApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.SpringProperties;
 
 /**
  * Start of the imports of one application. They are read after Boot's files and the context's
@@ -21,6 +23,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 final class ImportListener implements ApplicationListener<SpringApplicationEvent> {
   /** Property source of the contexts that Spring Cloud starts only to read the files again. */
   private static final String CLOUD_REFRESH = "refreshArgs";
+
+  /** System property that Spring sets while a build prepares the beans ahead of time. */
+  private static final String AOT_PROCESSING = "spring.aot.processing";
 
   // Both are used by the thread that starts the application.
   private @Nullable Metastore opened;
@@ -56,8 +61,16 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
     if (!properties.enabled() || !properties.config().enabled()) {
       return;
     }
-    Metastore store = EarlyStore.of(context).orElseGet(() -> open(context, properties));
-    ImportedConfiguration loaded = ImportedConfiguration.load(context, store, marks, properties);
+    ImportedConfiguration loaded;
+    if (properties.embedded() != null && SpringProperties.getFlag(AOT_PROCESSING)) {
+      // A member would write a data directory on the build machine, and wait for its cluster.
+      LoggerFactory.getLogger(ImportListener.class)
+          .info("The build starts no embedded store, so it imports no properties from the store");
+      loaded = new ImportedConfiguration(context);
+    } else {
+      Metastore store = EarlyStore.of(context).orElseGet(() -> open(context, properties));
+      loaded = ImportedConfiguration.load(context, store, marks, properties);
+    }
     configuration = loaded;
     context.getBeanFactory().registerSingleton(ImportedConfiguration.class.getName(), loaded);
   }

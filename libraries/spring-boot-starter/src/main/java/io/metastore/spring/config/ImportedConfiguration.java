@@ -50,7 +50,8 @@ public final class ImportedConfiguration implements SmartLifecycle {
   // Written by the thread that starts or stops the context.
   private volatile boolean running;
 
-  private ImportedConfiguration(ConfigurableApplicationContext context) {
+  /** Creates a configuration without imports. */
+  ImportedConfiguration(ConfigurableApplicationContext context) {
     this.context = context;
     this.levelsBefore = LoggerLevels.of(Binder.get(context.getEnvironment()));
   }

@@ -1,6 +1,9 @@
 package io.metastore.spring;
 
 import io.metastore.api.Metastore;
+import io.metastore.api.host.RecipeHost;
+import io.metastore.spring.lock.LeaderLocks;
+import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,33 +12,42 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanNameAware;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
-import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
-import org.springframework.scheduling.config.TaskExecutionOutcome;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.util.ClassUtils;
 
 /**
  * Keeps the store open until the application's jobs have ended, so that they can release their
  * locks. Spring interrupts jobs when it destroys their executor, but does not wait for them. So
- * this bean has itself destroyed after the executors and before the store, and waits there.
+ * this bean has itself destroyed after the executors and before the store, and waits there. Leaders
+ * keep their keys for that time, see {@link Resignations}.
  *
  * <p>Only the thread that starts or closes the context uses this class.
  */
 final class RunningJobs
-    implements ApplicationListener<ContextClosedEvent>, BeanNameAware, DisposableBean {
+    implements ApplicationListener<ContextClosedEvent>,
+        BeanNameAware,
+        DisposableBean,
+        SchedulingConfigurer {
   private static final Duration PAUSE = Duration.ofMillis(10);
+  private static final String LOCK_REGISTRY =
+      "org.springframework.integration.support.locks.LockRegistry";
 
   private final ConfigurableApplicationContext context;
   private final Duration timeout;
   private final List<ExecutorService> pools = new ArrayList<>();
-  private final List<ScheduledTask> tasks = new ArrayList<>();
+  private final ScheduledRuns runs = new ScheduledRuns();
+  private final Resignations resignations = new Resignations(runs::any);
   // Set by Spring before any other call.
   private String ownName = "";
 
@@ -50,6 +62,11 @@ final class RunningJobs
   }
 
   @Override
+  public void configureTasks(ScheduledTaskRegistrar registrar) {
+    runs.observe(registrar, context.getBeanProvider(ObservationRegistry.class).stream());
+  }
+
+  @Override
   public boolean supportsAsyncExecution() {
     return false;
   }
@@ -60,10 +77,15 @@ final class RunningJobs
       return;
     }
     ConfigurableListableBeanFactory beans = context.getBeanFactory();
+    List<Object> all = new ArrayList<>();
     for (String name : beans.getSingletonNames()) {
-      switch (beans.getSingleton(name)) {
+      Object bean = beans.getSingleton(name);
+      if (bean != null) {
+        all.add(target(bean));
+      }
+      switch (bean) {
         case Metastore unused -> beans.registerDependentBean(name, ownName);
-        case ScheduledTaskHolder holder -> tasks.addAll(holder.getScheduledTasks());
+        case ScheduledTaskHolder holder -> runs.add(holder.getScheduledTasks());
         case Executor executor -> {
           beans.registerDependentBean(ownName, name);
           ExecutorService pool = pool(executor);
@@ -73,6 +95,24 @@ final class RunningJobs
         }
         case null, default -> {}
       }
+    }
+    delayResignations(all);
+  }
+
+  /** Returns the object behind the proxies of a bean. */
+  private static Object target(Object bean) {
+    Object inner = AopProxyUtils.getSingletonTarget(bean);
+    return inner == null ? bean : target(inner);
+  }
+
+  private void delayResignations(List<Object> beans) {
+    for (Object bean : beans) {
+      if (bean instanceof RecipeHost store) {
+        store.recipeSlot().resignBy(resignations::resign);
+      }
+    }
+    if (ClassUtils.isPresent(LOCK_REGISTRY, RunningJobs.class.getClassLoader())) {
+      LeaderLocks.resignBy(beans, resignations::resign);
     }
   }
 
@@ -94,12 +134,17 @@ final class RunningJobs
 
   @Override
   public void destroy() {
+    awaitJobs();
+    resignations.finish();
+  }
+
+  private void awaitJobs() {
     long start = System.nanoTime();
     while (anyRuns()) {
       if (System.nanoTime() - start > timeout.toNanos() || Thread.currentThread().isInterrupted()) {
         LoggerFactory.getLogger(RunningJobs.class)
             .warn(
-                "The store closes while a job still runs. The job's locks may stay taken until they expire");
+                "The store closes while a job still runs. The job's locks and the leaders' keys may stay until they expire");
         return;
       }
       LockSupport.parkNanos(PAUSE.toNanos());
@@ -107,11 +152,6 @@ final class RunningJobs
   }
 
   private boolean anyRuns() {
-    return pools.stream().anyMatch(pool -> pool.isShutdown() && !pool.isTerminated())
-        || tasks.stream()
-            .anyMatch(
-                task ->
-                    task.getTask().getLastExecutionOutcome().status()
-                        == TaskExecutionOutcome.Status.STARTED);
+    return pools.stream().anyMatch(pool -> pool.isShutdown() && !pool.isTerminated()) || runs.any();
   }
 }

@@ -114,7 +114,7 @@ public final class FencedLock implements Lock {
       if (entry.local.getHoldCount() == 1) {
         StoreHold hold = Objects.requireNonNull(entry.hold);
         entry.hold = null;
-        if (!registry.release(hold)) {
+        if (!registry.release(name, hold)) {
           throw lost();
         }
       }

@@ -1,11 +1,15 @@
 package io.metastore.spring.lock;
 
+import io.metastore.api.Lease;
 import io.metastore.api.Metastore;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -23,6 +27,7 @@ public final class MetastoreLockRegistry implements LockRegistry, AutoCloseable 
   private final String prefix;
   private final Duration ttl;
   private final LocalLocks locals = new LocalLocks();
+  private final Map<String, Consumer<Lease>> lastSteps = new ConcurrentHashMap<>();
   private final AtomicLong held = new AtomicLong();
   private final AtomicLong lost = new AtomicLong();
 
@@ -57,9 +62,17 @@ public final class MetastoreLockRegistry implements LockRegistry, AutoCloseable 
       throw new IllegalArgumentException(
           "lockKey must be a text, a number, a UUID or an enum, not a " + lockKey.getClass());
     }
+    return new FencedLock(this, locals, name(lockKey));
+  }
+
+  private String name(Object lockKey) {
     // The queue of "a" is the prefix "a/", which must not contain the queue of "a/b".
-    String name = prefix + lockKey.toString().replace("%", "%25").replace("/", "%2F");
-    return new FencedLock(this, locals, name);
+    return prefix + lockKey.toString().replace("%", "%25").replace("/", "%2F");
+  }
+
+  /** See {@link LeaderLocks#resignBy}. */
+  void releaseBy(String lockKey, Consumer<Lease> step) {
+    lastSteps.put(name(lockKey), step);
   }
 
   Optional<StoreHold> acquire(String name, Duration wait) throws InterruptedException {
@@ -69,9 +82,9 @@ public final class MetastoreLockRegistry implements LockRegistry, AutoCloseable 
   }
 
   /** Releases a lock. Returns false if it was lost before. */
-  boolean release(StoreHold hold) {
+  boolean release(String name, StoreHold hold) {
     held.decrementAndGet();
-    boolean kept = hold.release();
+    boolean kept = hold.release(lastSteps.getOrDefault(name, Lease::close));
     if (!kept) {
       lost.incrementAndGet();
     }

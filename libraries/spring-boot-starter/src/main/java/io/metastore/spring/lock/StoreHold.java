@@ -15,6 +15,7 @@ import io.metastore.api.error.RefusedException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.CannotAcquireLockException;
@@ -110,8 +111,12 @@ record StoreHold(Metastore store, Lease lease, Lock.Held held) {
     return held.isHeld();
   }
 
-  /** Releases the lock. Returns false if it was lost before. */
-  boolean release() {
+  /**
+   * Releases the lock. Returns false if it was lost before.
+   *
+   * @param lastStep closes the lease, now or later
+   */
+  boolean release(Consumer<Lease> lastStep) {
     boolean interrupted = Thread.interrupted();
     boolean alive = isHeld();
     try {
@@ -120,7 +125,7 @@ record StoreHold(Metastore store, Lease lease, Lock.Held held) {
       LOG.debug("The store has not confirmed {}, whose lease was alive", held.key(), e);
       return true;
     } finally {
-      despiteInterrupt(lease::close);
+      despiteInterrupt(() -> lastStep.accept(lease));
       if (interrupted) {
         Thread.currentThread().interrupt();
       }

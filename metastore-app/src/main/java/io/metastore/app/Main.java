@@ -37,8 +37,9 @@ public final class Main {
     ServerNames.ignoreRequestedNames();
     // gRPC would warn of each failed attempt to resolve a name. A command reports that itself.
     GRPC.setLevel(Level.SEVERE);
-    // Numbers in messages have the same format in every locale.
-    Locale.setDefault(Locale.ROOT);
+    // Numbers in messages have the same format in every locale. Not the root locale: libraries of
+    // plug-ins, such as Derby, need a language.
+    Locale.setDefault(Locale.US);
     System.exit(run(args));
   }
 

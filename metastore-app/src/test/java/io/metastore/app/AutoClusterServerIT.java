@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -97,6 +98,12 @@ final class AutoClusterServerIT {
           List.of(List.of(URI.create("https://127.0.0.5:" + peerPort))),
           store.admin().members().stream().map(ClusterMember::peerUrls).toList());
       assertTrue(store.get("k").isPresent());
+      StringBuilder logs = new StringBuilder();
+      for (ServerProcess server : servers) {
+        logs.append(server.errors());
+      }
+      String bothNames = "automatic change of the members .* member=(\\w+) member-id=\\1";
+      assertTrue(Pattern.compile(bothNames).matcher(logs).find(), logs::toString);
     }
   }
 }

@@ -96,6 +96,8 @@ final class Steering {
               .addKeyValue("name", own.name())
               .addKeyValue("change", move.get().measure())
               .addKeyValue("member", MemberIds.hex(move.get().member()))
+              // Programs that read the log may know either name of this field.
+              .addKeyValue("member-id", MemberIds.hex(move.get().member()))
               .log("automatic change of the members");
         }
       }

@@ -196,6 +196,15 @@ public final class PluginJar {
     pack(jar, module, apiPath() + File.pathSeparator + library, descriptor, provider);
   }
 
+  /**
+   * Creates the jar of a library that requires a module which exists only during the compilation.
+   */
+  public void library(Path jar, String module, String missing) throws Exception {
+    Path absent = empty(work.resolve(missing + ".jar"), missing);
+    String descriptor = "module " + module + " { requires " + missing + "; }";
+    pack(jar, module, absent.toString(), write(module, "module-info", descriptor));
+  }
+
   private Path write(String module, String name, String text) throws IOException {
     Path folder = Files.createDirectories(work.resolve("sources").resolve(module));
     return Files.writeString(folder.resolve(name + ".java"), text);

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /**
  * Command {@code metastore engines}: lists the installed storage engines and tests each of them.
@@ -55,6 +56,9 @@ final class EnginesCommand implements Callable<Integer> {
       description = "Directory with plug-ins. Default: plugins/ of the distribution")
   private List<String> plugins = List.of();
 
+  @Parameters(paramLabel = "<name>", description = "Engines to list and test. Default: all")
+  private List<String> names = List.of();
+
   EnginesCommand(Map<String, String> environment, PrintStream out) {
     this.environment = environment;
     this.out = out;
@@ -65,9 +69,15 @@ final class EnginesCommand implements Callable<Integer> {
     ServerConfig config =
         ServerConfig.of(plugins.isEmpty() ? Map.of() : Map.of(PLUGINS, plugins), environment);
     StorageEngines engines = StorageEngines.installed(config);
+    for (String name : names) {
+      var unused = engines.named(name, name);
+    }
     boolean allWork = engines.warnings().isEmpty();
     List<Row> rows = new ArrayList<>();
     for (Installed engine : engines.all()) {
+      if (!names.isEmpty() && !names.contains(engine.provider().name())) {
+        continue;
+      }
       String health = EngineCheck.failure(engine.provider()).orElse("ok");
       allWork &= health.equals("ok");
       rows.add(

@@ -6,133 +6,158 @@ import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
 import java.lang.module.ModuleReader;
 import java.lang.module.ModuleReference;
-import java.lang.module.ResolutionException;
-import java.nio.file.Path;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Loaded jars of one plug-in. They share the API and the logging with the server, so the plug-in's
- * copies of those two are left out. Of any other library, the plug-in gets its own copy if it has
- * one, and otherwise the server's.
+ * The few jars of a plug-in that stay modules. All others are in the unnamed module of its class
+ * loader, because many libraries work only on a class path.
  *
- * <p>A jar without a module descriptor becomes an automatic module, which reads all modules of the
- * server. Java refuses that if the plug-in and the server have the same library. Such jars then go
- * into the unnamed module of the plug-in's class loader, and the other jars stay modules.
- *
- * @param descriptors those of all its jars
+ * <p>A jar stays a module if its descriptor provides an engine, or a service that only a module can
+ * offer: one that {@code META-INF/services} lacks, or one that an engine's module uses and may look
+ * up in its layer. Such a module is open, and reads all other modules. So it works like a jar on a
+ * class path, and keeps its name, its version and its services. Stateless.
  */
-record PluginModules(List<ModuleDescriptor> descriptors, ModuleLayer layer, ClassLoader loader) {
-  private static final Set<String> SHARED = Set.of("io.metastore.api", "org.slf4j");
+final class PluginModules {
+  private static final String ENGINE = StorageEngineProvider.class.getName();
 
-  /** Loads the jars of a folder. Throws the unchecked exceptions of {@code java.lang.module}. */
-  static PluginModules of(Path folder) {
-    List<ModuleReference> jars =
-        ModuleFinder.of(folder).findAll().stream()
-            .filter(jar -> !SHARED.contains(jar.descriptor().name()))
-            .toList();
-    List<ModuleDescriptor> descriptors = jars.stream().map(ModuleReference::descriptor).toList();
-    ClassLoader server = PluginModules.class.getClassLoader();
-    if (jars.isEmpty()) {
-      return new PluginModules(descriptors, parent(), new PluginLoader(jars, server));
-    }
-    try {
-      ModuleLayer layer = parent().defineModulesWithOneLoader(resolve(jars), server);
-      return new PluginModules(descriptors, layer, layer.findLoader(descriptors.getFirst().name()));
-    } catch (ResolutionException clash) {
-      if (descriptors.stream().noneMatch(ModuleDescriptor::isAutomatic)) {
-        throw clash;
-      }
-      PluginLoader loader = new PluginLoader(jars, server);
-      return new PluginModules(descriptors, withUnnamedModule(jars, loader), loader);
-    }
-  }
+  /** Module in the plug-in's context class loader, which then finds the services of the layer. */
+  private static final String ANCHOR = "io.metastore.plugin.context";
 
-  /** Returns the providers of engines in these jars. */
-  List<ServiceLoader.Provider<StorageEngineProvider>> engines() {
-    // The layer lacks the unnamed module, and has the engines of the server too.
-    var found =
-        loader instanceof PluginLoader
-            ? ServiceLoader.load(StorageEngineProvider.class, loader)
-            : ServiceLoader.load(layer, StorageEngineProvider.class);
-    return found.stream()
-        .filter(provider -> loader.equals(provider.type().getClassLoader()))
+  private PluginModules() {}
+
+  /** Returns the descriptors that provide an engine. */
+  static List<ModuleDescriptor> ofEngines(List<JarContents> jars) {
+    return jars.stream()
+        .flatMap(jar -> jar.declared().stream())
+        .filter(module -> module.provides().stream().anyMatch(one -> one.service().equals(ENGINE)))
         .toList();
   }
 
-  private static ModuleLayer withUnnamedModule(List<ModuleReference> jars, PluginLoader loader) {
-    // The server's automatic modules too: whoever requires one of them would read them all.
-    Map<String, ModuleDescriptor> plain = new TreeMap<>();
-    parent().modules().forEach(module -> plain.put(module.getName(), module.getDescriptor()));
-    jars.forEach(jar -> plain.put(jar.descriptor().name(), jar.descriptor()));
-    plain.values().removeIf(module -> !module.isAutomatic());
-    List<ModuleReference> named =
-        jars.stream().filter(jar -> !jar.descriptor().isAutomatic()).toList();
-    Set<String> services = servicePackages(named);
-    Stream<ModuleReference> standIns = plain.values().stream().map(jar -> standIn(jar, services));
+  /** Defines the modules, before the loader has loaded any class. */
+  static void define(List<JarContents> jars, PluginLoader loader) {
+    Map<String, ModuleDescriptor> all = new TreeMap<>();
+    Set<String> named = new HashSet<>();
+    for (JarContents jar : select(jars)) {
+      ModuleDescriptor module = opened(jar, all);
+      all.put(module.name(), module);
+      named.add(module.name());
+    }
+    all.put(ANCHOR, ModuleDescriptor.newModule(ANCHOR).build());
     ModuleLayer.Controller controller =
         ModuleLayer.defineModules(
-            resolve(Stream.concat(named.stream(), standIns).toList()),
+            resolve(all),
             List.of(parent()),
-            // In the plug-in's loader, a stand-in would take its packages from the unnamed module.
-            name -> plain.containsKey(name) ? new ClassLoader() {} : loader);
-    Module unnamed = loader.getUnnamedModule();
+            name ->
+                named.contains(name)
+                    ? loader
+                    // In the plug-in's loader, a stand-in would take its package from the jars.
+                    : name.equals(ANCHOR) ? loader.context() : new ClassLoader() {});
+    List<Module> others = new ArrayList<>(controller.layer().modules());
+    others.addAll(parent().modules());
+    others.add(loader.getUnnamedModule());
+    others.add(PluginModules.class.getModule());
     for (Module module : controller.layer().modules()) {
-      controller.addReads(module, unnamed);
-      parent().modules().forEach(ofServer -> controller.addReads(module, ofServer));
-      for (ModuleDescriptor.Exports exported : module.getDescriptor().exports()) {
-        if (!Collections.disjoint(exported.targets(), plain.keySet())) {
-          controller.addExports(module, exported.source(), unnamed);
-        }
-      }
-      for (ModuleDescriptor.Opens opened : module.getDescriptor().opens()) {
-        if (!Collections.disjoint(opened.targets(), plain.keySet())) {
-          controller.addOpens(module, opened.source(), unnamed);
-        }
-      }
+      others.forEach(other -> controller.addReads(module, other));
     }
-    return controller.layer();
   }
 
-  /** Returns the packages of the services that these modules use or provide. */
-  private static Set<String> servicePackages(List<ModuleReference> modules) {
-    return modules.stream()
-        .map(ModuleReference::descriptor)
-        .flatMap(
-            module ->
-                Stream.concat(
-                    module.uses().stream(),
-                    module.provides().stream().map(ModuleDescriptor.Provides::service)))
+  private static List<JarContents> select(List<JarContents> jars) {
+    List<ModuleDescriptor> engines = ofEngines(jars);
+    Set<String> used =
+        engines.stream().flatMap(engine -> engine.uses().stream()).collect(Collectors.toSet());
+    Stream<JarContents> ofEngines =
+        jars.stream().filter(jar -> jar.declared().filter(engines::contains).isPresent());
+    Stream<JarContents> ofServices =
+        jars.stream()
+            .filter(jar -> jar.declared().isPresent())
+            .filter(
+                jar ->
+                    !jar.providers().equals(jar.listed())
+                        || !Collections.disjoint(jar.providers().keySet(), used));
+    List<JarContents> selected = new ArrayList<>();
+    Set<String> taken = new HashSet<>();
+    for (JarContents jar : Stream.concat(ofEngines, ofServices).toList()) {
+      // Two modules of one loader cannot share a package.
+      if (Collections.disjoint(taken, jar.packages())) {
+        taken.addAll(jar.packages());
+        selected.add(jar);
+      }
+    }
+    return selected;
+  }
+
+  /** Returns an open module with the jar's services. Adds the stand-ins that it requires. */
+  private static ModuleDescriptor opened(JarContents jar, Map<String, ModuleDescriptor> standIns) {
+    ModuleDescriptor declared = jar.declared().orElseThrow();
+    ModuleDescriptor.Builder module = ModuleDescriptor.newOpenModule(declared.name());
+    declared.version().ifPresent(module::version);
+    Set<String> own = new HashSet<>(declared.packages());
+    own.retainAll(jar.packages());
+    own.forEach(module::exports);
+    Set<String> services = new HashSet<>();
+    for (String service : declared.uses()) {
+      if (canExist(service)) {
+        module.uses(service);
+        services.add(service);
+      }
+    }
+    jar.providers()
+        .forEach(
+            (service, all) -> {
+              List<String> providers =
+                  all.stream().filter(name -> own.contains(PluginLoader.packageOf(name))).toList();
+              if (canExist(service) && !providers.isEmpty()) {
+                module.provides(service, providers);
+                services.add(service);
+              }
+            });
+    services.stream()
         .map(PluginLoader::packageOf)
-        .collect(Collectors.toSet());
+        .filter(name -> !own.contains(name))
+        .map(name -> exporter(name, standIns))
+        .distinct()
+        .forEach(module::requires);
+    return module.build();
+  }
+
+  /** Returns false for a service of a JDK module that the runtime lacks. */
+  private static boolean canExist(String service) {
+    return !service.startsWith("java.") || jdkModule(PluginLoader.packageOf(service)).isPresent();
+  }
+
+  private static Optional<String> jdkModule(String packageName) {
+    return PluginLoader.jdkModules()
+        .filter(module -> module.getPackages().contains(packageName))
+        .map(Module::getName)
+        .findAny();
   }
 
   /**
-   * Returns a module with a jar's name and no classes, for the modules that require the jar. Java
-   * demands that it exports the packages of their services.
+   * Java demands that a module requires the exporter of each service's package. Outside the JDK, a
+   * stand-in without classes plays that part.
    */
-  private static ModuleReference standIn(ModuleDescriptor jar, Set<String> services) {
-    ModuleDescriptor.Builder module = ModuleDescriptor.newModule(jar.name());
-    jar.packages().stream().filter(services::contains).forEach(module::exports);
-    return new ModuleReference(module.build(), null) {
-      @Override
-      public ModuleReader open() {
-        throw new IllegalStateException("the class loader reads " + jar.name() + " itself");
-      }
-    };
+  private static String exporter(String packageName, Map<String, ModuleDescriptor> standIns) {
+    return jdkModule(packageName)
+        .orElseGet(
+            () -> {
+              String name = "io.metastore.plugin.service." + packageName;
+              standIns.put(name, ModuleDescriptor.newModule(name).exports(packageName).build());
+              return name;
+            });
   }
 
-  private static Configuration resolve(Collection<ModuleReference> modules) {
+  private static Configuration resolve(Map<String, ModuleDescriptor> modules) {
     Map<String, ModuleReference> byName = new TreeMap<>();
-    modules.forEach(module -> byName.put(module.descriptor().name(), module));
+    modules.forEach((name, module) -> byName.put(name, reference(module)));
     ModuleFinder finder =
         new ModuleFinder() {
           @Override
@@ -142,14 +167,23 @@ record PluginModules(List<ModuleDescriptor> descriptors, ModuleLayer layer, Clas
 
           @Override
           public Set<ModuleReference> findAll() {
-            return Set.copyOf(modules);
+            return Set.copyOf(byName.values());
           }
         };
-    return parent().configuration().resolveAndBind(finder, ModuleFinder.of(), byName.keySet());
+    return parent().configuration().resolve(finder, ModuleFinder.of(), byName.keySet());
+  }
+
+  private static ModuleReference reference(ModuleDescriptor module) {
+    return new ModuleReference(module, null) {
+      @Override
+      public ModuleReader open() {
+        throw new IllegalStateException("the class loader reads " + module.name() + " itself");
+      }
+    };
   }
 
   /** Returns the layer of the server's modules; the boot layer if it runs on the class path. */
-  private static ModuleLayer parent() {
+  static ModuleLayer parent() {
     ModuleLayer own = PluginModules.class.getModule().getLayer();
     return own == null ? ModuleLayer.boot() : own;
   }

@@ -58,12 +58,14 @@ public final class StorageEngines {
 
   /** Returns the engine with a name; empty if there is none. */
   public Optional<StorageEngineProvider> find(String name) {
-    return installed.named(name);
+    return installed.named(name).map(OneRocksDb::guarded);
   }
 
   /** Returns all engines, sorted by name. */
   public List<Installed> all() {
-    return installed.all();
+    return installed.all().stream()
+        .map(engine -> new Installed(OneRocksDb.guarded(engine.provider()), engine.where()))
+        .toList();
   }
 
   /**
@@ -73,8 +75,7 @@ public final class StorageEngines {
    * @throws StartException if there is none; the message lists the installed engines
    */
   public StorageEngineProvider named(String name, String spelled) throws StartException {
-    return installed
-        .named(name)
+    return find(name)
         .orElseThrow(
             () ->
                 new StartException(

@@ -103,10 +103,45 @@ final class PluginsTest {
   void missingDependencyIsNamed() throws Exception {
     addGood();
     jars.lacking(plugins.resolve("bad/bad.jar"), "bad", "disk", "some.library");
-    assertEquals("Module some.library not found, required by bad", warning("bad"));
+    assertEquals(
+        "Module some.library not found, required by bad; add its jar to the plug-in's folder",
+        warning("bad"));
     assertGoodWorks();
     jars.empty(plugins.resolve("bad/library.jar"), "some.library");
     assertEquals(List.of(), installed().warnings());
+  }
+
+  @Test
+  void libraryMayRequireAModuleThatIsMissing() throws Exception {
+    jars.engine(plugins.resolve("good/good.jar"), "good", "tape");
+    jars.library(plugins.resolve("good/library.jar"), "library", "absent.module");
+    assertEquals(List.of(), installed().warnings());
+    assertGoodWorks();
+  }
+
+  @Test
+  void twoVersionsOfAJarAreNamed() throws Exception {
+    jars.engine(plugins.resolve("bad/bad-1.jar"), "bad", "disk");
+    Files.copy(plugins.resolve("bad/bad-1.jar"), plugins.resolve("bad/bad-2.jar"));
+    assertEquals(
+        "bad-1.jar and bad-2.jar are two versions of one library; remove one of them",
+        warning("bad"));
+  }
+
+  @Test
+  void contextLoaderHasThePluginsResourcesAndServicesAndTheServersEngines() throws Exception {
+    String check =
+        """
+        ClassLoader context = Thread.currentThread().getContextClassLoader();
+        java.util.Objects.requireNonNull(context.getResource("good/Provider.class"), "resource");
+        String found = ServiceLoader.load(StorageEngineProvider.class).stream()
+            .map(provider -> provider.type().getName()).toList().toString();
+        if (!found.contains("good.") || !found.contains("memory")) throw new IllegalStateException(found);
+        """;
+    jars.engine(plugins.resolve("good/good.jar"), "good", "tape", "", check);
+    ClassLoader before = Thread.currentThread().getContextClassLoader();
+    assertEquals(List.of(), installed().warnings());
+    assertEquals(before, Thread.currentThread().getContextClassLoader());
   }
 
   @Test

@@ -97,11 +97,11 @@ final class PluginLibrariesIT {
     ExampleProject project = ExampleProject.copy("engine-mvstore", FOLDER.resolve(name));
     ExampleProject.delete(project.folder().resolve("src"));
     String dependencies =
-        Stream.of(libraries.split(" "))
+        Stream.of(libraries.split(" ", -1))
             .map(
                 library ->
                     "<groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version>"
-                        .formatted((Object[]) library.split(":")))
+                        .formatted((Object[]) library.split(":", -1)))
             .collect(Collectors.joining("</dependency><dependency>"));
     Path pom = project.folder().resolve("pom.xml");
     Files.writeString(

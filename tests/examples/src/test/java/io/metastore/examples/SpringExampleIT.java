@@ -125,10 +125,9 @@ final class SpringExampleIT {
         project.folder(), "mvn", "compile", "spring-boot:process-aot", "package", "-DskipTests");
     assertFalse(Files.exists(project.folder().resolve("data")));
     for (int number = 1; number <= 2; number++) {
-      String line =
-          "java -Dspring.aot.enabled=true -jar ../aot/target/reports.jar"
-              + " --metastore.embedded.directory=aot/app%1$d --instance=%1$d";
-      start(line.formatted(number), number, FreePorts.next());
+      String java = "java -Dspring.aot.enabled=true -jar ../aot/target/reports.jar";
+      String own = " --metastore.embedded.directory=aot/app" + number + " --instance=" + number;
+      start(java + own, number, FreePorts.next());
     }
     awaitAll("AOT-processed");
     awaitReport("Sales");

@@ -1,6 +1,7 @@
 package io.metastore.spring.config;
 
 import io.metastore.api.Metastore;
+import io.metastore.spring.store.AotBuild;
 import io.metastore.spring.store.EarlyStore;
 import io.metastore.spring.store.MetastoreProperties;
 import io.metastore.spring.store.StoreOpener;
@@ -12,9 +13,11 @@ import org.springframework.boot.context.event.ApplicationContextInitializedEvent
 import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.context.event.ApplicationPreparedEvent;
 import org.springframework.boot.context.event.SpringApplicationEvent;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.SpringProperties;
 
 /**
  * Start of the imports of one application. They are read after Boot's files and the context's
@@ -23,9 +26,6 @@ import org.springframework.core.SpringProperties;
 final class ImportListener implements ApplicationListener<SpringApplicationEvent> {
   /** Property source of the contexts that Spring Cloud starts only to read the files again. */
   private static final String CLOUD_REFRESH = "refreshArgs";
-
-  /** System property that Spring sets while a build prepares the beans ahead of time. */
-  private static final String AOT_PROCESSING = "spring.aot.processing";
 
   // Both are used by the thread that starts the application.
   private @Nullable Metastore opened;
@@ -57,20 +57,33 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
     if (marks.isEmpty() || context.getEnvironment().getPropertySources().contains(CLOUD_REFRESH)) {
       return;
     }
+    if (AotBuild.isRunning() && isEmbedded(context)) {
+      // A member would write a data directory on the build machine, and wait for its cluster.
+      LoggerFactory.getLogger(ImportListener.class)
+          .info("The build starts no embedded store, so it imports no properties from the store");
+      register(context, new ImportedConfiguration(context));
+      return;
+    }
     MetastoreProperties properties = MetastoreProperties.of(context.getEnvironment());
     if (!properties.enabled() || !properties.config().enabled()) {
       return;
     }
-    ImportedConfiguration loaded;
-    if (properties.embedded() != null && SpringProperties.getFlag(AOT_PROCESSING)) {
-      // A member would write a data directory on the build machine, and wait for its cluster.
-      LoggerFactory.getLogger(ImportListener.class)
-          .info("The build starts no embedded store, so it imports no properties from the store");
-      loaded = new ImportedConfiguration(context);
-    } else {
-      Metastore store = EarlyStore.of(context).orElseGet(() -> open(context, properties));
-      loaded = ImportedConfiguration.load(context, store, marks, properties);
+    Metastore store = EarlyStore.of(context).orElseGet(() -> open(context, properties));
+    register(context, ImportedConfiguration.load(context, store, marks, properties));
+  }
+
+  /** Looks only at the names, because a build may lack the values of placeholders. */
+  private static boolean isEmbedded(ConfigurableApplicationContext context) {
+    ConfigurationPropertyName embedded = ConfigurationPropertyName.of("metastore.embedded");
+    for (var source : ConfigurationPropertySources.get(context.getEnvironment())) {
+      if (source.containsDescendantOf(embedded) == ConfigurationPropertyState.PRESENT) {
+        return true;
+      }
     }
+    return false;
+  }
+
+  private void register(ConfigurableApplicationContext context, ImportedConfiguration loaded) {
     configuration = loaded;
     context.getBeanFactory().registerSingleton(ImportedConfiguration.class.getName(), loaded);
   }

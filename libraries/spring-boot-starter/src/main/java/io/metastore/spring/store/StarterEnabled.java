@@ -11,6 +11,9 @@ public final class StarterEnabled implements Condition {
 
   @Override
   public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+    if (AotBuild.isRunning()) {
+      return context.getEnvironment().getProperty("metastore.enabled", Boolean.class, true);
+    }
     return MetastoreProperties.of((ConfigurableEnvironment) context.getEnvironment()).enabled();
   }
 }

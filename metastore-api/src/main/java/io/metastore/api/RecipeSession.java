@@ -4,6 +4,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.host.RecipeHost;
 import io.metastore.api.host.RecipeSlot;
+import io.metastore.api.host.RenewedLease;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,7 +103,11 @@ final class RecipeSession implements RecipeSlot.Content {
 
   /** See {@link RecipeSlot#resignBy}. */
   void resign(Lease ofLeader) {
-    slot.resign(ofLeader);
+    if (ofLeader instanceof RenewedLease renewed) {
+      slot.resign(renewed);
+    } else {
+      ofLeader.close();
+    }
   }
 
   boolean isClosing() {

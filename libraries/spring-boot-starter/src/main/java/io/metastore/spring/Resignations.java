@@ -1,6 +1,5 @@
 package io.metastore.spring;
 
-import io.metastore.api.Lease;
 import io.metastore.api.host.RenewedLease;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -14,7 +13,7 @@ import java.util.function.BooleanSupplier;
  */
 final class Resignations {
   private final BooleanSupplier jobsRun;
-  private final Queue<Lease> kept = new ConcurrentLinkedQueue<>();
+  private final Queue<RenewedLease> kept = new ConcurrentLinkedQueue<>();
   // Written before the queue is emptied, and read after an addition.
   private volatile boolean waitIsOver;
 
@@ -23,7 +22,7 @@ final class Resignations {
   }
 
   /** Takes the lease of a leader that has stopped. */
-  void resign(Lease lease) {
+  void resign(RenewedLease lease) {
     if (!jobsRun.getAsBoolean()) {
       lease.close();
       return;
@@ -41,10 +40,10 @@ final class Resignations {
   }
 
   private void endAll() {
-    for (Lease lease = kept.poll(); lease != null; lease = kept.poll()) {
-      if (jobsRun.getAsBoolean() && lease instanceof RenewedLease renewed) {
+    for (RenewedLease lease = kept.poll(); lease != null; lease = kept.poll()) {
+      if (jobsRun.getAsBoolean()) {
         // A revocation would let the next leader begin at once.
-        renewed.stopRenewing();
+        lease.stopRenewing();
       } else {
         lease.close();
       }

@@ -29,10 +29,12 @@ final class ScheduledRuns implements ObservationHandler<ScheduledTaskObservation
    * @param others the application's registries, one of which Boot may still give to the registrar
    */
   void observe(ScheduledTaskRegistrar registrar, Stream<ObservationRegistry> others) {
-    if (registrar.getObservationRegistry() == null) {
-      registrar.setObservationRegistry(ObservationRegistry.create());
+    ObservationRegistry used = registrar.getObservationRegistry();
+    if (used == null) {
+      used = ObservationRegistry.create();
+      registrar.setObservationRegistry(used);
     }
-    Stream.concat(Stream.of(registrar.getObservationRegistry()), others)
+    Stream.concat(Stream.of(used), others)
         .distinct()
         .forEach(registry -> registry.observationConfig().observationHandler(this));
   }

@@ -1,6 +1,5 @@
 package io.metastore.api.host;
 
-import io.metastore.api.Lease;
 import io.metastore.api.error.RefusedException;
 import java.time.Duration;
 import java.util.Objects;
@@ -23,7 +22,7 @@ public final class RecipeSlot {
   // Written before beforeClose() reads the content.
   private volatile boolean closing;
   // Written by the thread that stops a framework.
-  private volatile Consumer<Lease> resignation = Lease::close;
+  private volatile Consumer<RenewedLease> resignation = RenewedLease::close;
 
   /** Creates an empty slot, with the timer for {@link #delay}. */
   public RecipeSlot(Function<Duration, CompletableFuture<Void>> timer) {
@@ -54,12 +53,12 @@ public final class RecipeSlot {
    * Replaces the last step of each leadership of a candidate, which closes the leader's lease. A
    * framework delays that step while work of the leader runs outside the candidate's callbacks.
    */
-  public void resignBy(Consumer<Lease> step) {
+  public void resignBy(Consumer<RenewedLease> step) {
     resignation = step;
   }
 
   /** Gives up the lease of a leader whose callbacks have returned. */
-  public void resign(Lease ofLeader) {
+  public void resign(RenewedLease ofLeader) {
     resignation.accept(ofLeader);
   }
 

@@ -7,4 +7,7 @@ public interface RenewedLease {
    * no longer alive. Closing it still revokes it.
    */
   void stopRenewing();
+
+  /** Ends the renewals, and revokes the lease. */
+  void close();
 }

@@ -1,6 +1,6 @@
 package io.metastore.spring.lock;
 
-import io.metastore.api.Lease;
+import io.metastore.api.host.RenewedLease;
 import java.util.List;
 import java.util.function.Consumer;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
@@ -10,7 +10,7 @@ public final class LeaderLocks {
   private LeaderLocks() {}
 
   /** Replaces the last step of the release of those locks, which closes the lock's lease. */
-  public static void resignBy(List<Object> beans, Consumer<Lease> step) {
+  public static void resignBy(List<Object> beans, Consumer<RenewedLease> step) {
     for (Object bean : beans) {
       if (bean instanceof LockRegistryLeaderInitiator initiator) {
         String role = initiator.getContext().getRole();

@@ -1,7 +1,7 @@
 package io.metastore.spring.lock;
 
-import io.metastore.api.Lease;
 import io.metastore.api.Metastore;
+import io.metastore.api.host.RenewedLease;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -27,7 +27,7 @@ public final class MetastoreLockRegistry implements LockRegistry, AutoCloseable 
   private final String prefix;
   private final Duration ttl;
   private final LocalLocks locals = new LocalLocks();
-  private final Map<String, Consumer<Lease>> lastSteps = new ConcurrentHashMap<>();
+  private final Map<String, Consumer<RenewedLease>> lastSteps = new ConcurrentHashMap<>();
   private final AtomicLong held = new AtomicLong();
   private final AtomicLong lost = new AtomicLong();
 
@@ -71,7 +71,7 @@ public final class MetastoreLockRegistry implements LockRegistry, AutoCloseable 
   }
 
   /** See {@link LeaderLocks#resignBy}. */
-  void releaseBy(String lockKey, Consumer<Lease> step) {
+  void releaseBy(String lockKey, Consumer<RenewedLease> step) {
     lastSteps.put(name(lockKey), step);
   }
 
@@ -84,7 +84,7 @@ public final class MetastoreLockRegistry implements LockRegistry, AutoCloseable 
   /** Releases a lock. Returns false if it was lost before. */
   boolean release(String name, StoreHold hold) {
     held.decrementAndGet();
-    boolean kept = hold.release(lastSteps.getOrDefault(name, Lease::close));
+    boolean kept = hold.release(lastSteps.getOrDefault(name, RenewedLease::close));
     if (!kept) {
       lost.incrementAndGet();
     }

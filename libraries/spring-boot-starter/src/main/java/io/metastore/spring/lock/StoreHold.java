@@ -12,6 +12,7 @@ import io.metastore.api.WatchOptions;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.host.RenewedLease;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -116,7 +117,7 @@ record StoreHold(Metastore store, Lease lease, Lock.Held held) {
    *
    * @param lastStep closes the lease, now or later
    */
-  boolean release(Consumer<Lease> lastStep) {
+  boolean release(Consumer<RenewedLease> lastStep) {
     boolean interrupted = Thread.interrupted();
     boolean alive = isHeld();
     try {
@@ -125,7 +126,8 @@ record StoreHold(Metastore store, Lease lease, Lock.Held held) {
       LOG.debug("The store has not confirmed {}, whose lease was alive", held.key(), e);
       return true;
     } finally {
-      despiteInterrupt(() -> lastStep.accept(lease));
+      despiteInterrupt(
+          lease instanceof RenewedLease own ? () -> lastStep.accept(own) : lease::close);
       if (interrupted) {
         Thread.currentThread().interrupt();
       }

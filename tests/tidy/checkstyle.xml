@@ -141,10 +141,10 @@
     <property name="id" value="private"/>
     <property name="files" value="^(?!.*/(org/apache|metastore/raft)/ratis/)|/(PrivateAccess|ServerProtocol)\.java"/>
   </module>
-  <!-- Commands answer their user, and the testkit prints seeds. -->
+  <!-- Commands answer their user, the testkit prints seeds, and the JDK closes its log when the JVM ends. -->
   <module name="SuppressionSingleFilter">
     <property name="id" value="console"/>
-    <property name="files" value="/io/metastore/(testkit/|(app|app/cli|app/logging|bench|tools)/\w+\.java)"/>
+    <property name="files" value="/io/metastore/(testkit/|(app|app/cli|app/logging|bench|tools)/\w+\.java)|/LastingLog\.java"/>
   </module>
   <!-- These packages run only in the server, or choose by SLF4J's version. -->
   <module name="SuppressionSingleFilter">

@@ -124,7 +124,7 @@ final class SpringExampleIT {
     Program.run(
         project.folder(), "mvn", "compile", "spring-boot:process-aot", "package", "-DskipTests");
     assertFalse(Files.exists(project.folder().resolve("data")));
-    for (int number = 1; number <= 2; number++) {
+    for (int number = 1; number <= 3; number++) {
       String java = "java -Dspring.aot.enabled=true -jar ../aot/target/reports.jar";
       String own = " --metastore.embedded.directory=aot/app" + number + " --instance=" + number;
       start(java + own, number, FreePorts.next());

@@ -4,6 +4,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.host.RecipeHost;
 import io.metastore.api.host.RecipeSlot;
+import io.metastore.api.host.RenewedLease;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,6 +101,15 @@ final class RecipeSession implements RecipeSlot.Content {
     candidatures.remove(candidature);
   }
 
+  /** See {@link RecipeSlot#resignBy}. */
+  void resign(Lease ofLeader) {
+    if (ofLeader instanceof RenewedLease renewed) {
+      slot.resign(renewed);
+    } else {
+      ofLeader.close();
+    }
+  }
+
   boolean isClosing() {
     return slot.isClosing();
   }
@@ -113,6 +123,7 @@ final class RecipeSession implements RecipeSlot.Content {
 
   @Override
   public void beforeClose() {
+    long began = System.nanoTime();
     List<Candidature> ending = List.copyOf(candidatures);
     ending.forEach(Candidature::askAsLoss);
     List<CompletableFuture<Void>> leaving = new ArrayList<>(waiters.values());
@@ -122,6 +133,11 @@ final class RecipeSession implements RecipeSlot.Content {
     Background.await(spares.closeAll(), SPARES_DELAY_MAX);
     Background.await(
         CompletableFuture.allOf(leaving.toArray(CompletableFuture<?>[]::new)), WAITERS_DELAY_MAX);
-    Background.despiteInterrupt(() -> ending.forEach(Candidature::awaitEnd));
+    Background.despiteInterrupt(
+        () -> {
+          ending.forEach(each -> each.awaitCallbacks(began));
+          long stopped = System.nanoTime();
+          ending.forEach(each -> each.awaitRevocation(stopped));
+        });
   }
 }

@@ -118,6 +118,23 @@ final class SpringExampleIT {
     all.forEach(instance -> assertFalse(instance.log().contains("raft.server."), instance::log));
   }
 
+  @Test
+  void buildWithAotStartsNoMemberAndItsResultRuns() throws Exception {
+    ExampleProject project = ExampleProject.copy("spring-boot", folder.resolveSibling("aot"));
+    Program.run(
+        project.folder(), "mvn", "compile", "spring-boot:process-aot", "package", "-DskipTests");
+    assertFalse(Files.exists(project.folder().resolve("data")));
+    for (int number = 1; number <= 3; number++) {
+      String java = "java -Dspring.aot.enabled=true -jar ../aot/target/reports.jar";
+      String own = " --metastore.embedded.directory=aot/app" + number + " --instance=" + number;
+      start(java + own, number, FreePorts.next());
+    }
+    awaitAll("AOT-processed");
+    awaitReport("Sales");
+    change(running.getFirst(), "Stock");
+    awaitReport("Stock");
+  }
+
   private Instance start(int number, int clientPort) throws IOException {
     return start(GUIDE.command("--instance=" + number), number, clientPort);
   }

@@ -1,16 +1,21 @@
 package io.metastore.spring.config;
 
 import io.metastore.api.Metastore;
+import io.metastore.spring.store.AotBuild;
 import io.metastore.spring.store.EarlyStore;
 import io.metastore.spring.store.MetastoreProperties;
 import io.metastore.spring.store.StoreOpener;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.context.event.ApplicationPreparedEvent;
 import org.springframework.boot.context.event.SpringApplicationEvent;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -52,12 +57,33 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
     if (marks.isEmpty() || context.getEnvironment().getPropertySources().contains(CLOUD_REFRESH)) {
       return;
     }
+    if (AotBuild.isRunning() && isEmbedded(context)) {
+      // A member would write a data directory on the build machine, and wait for its cluster.
+      LoggerFactory.getLogger(ImportListener.class)
+          .info("The build starts no embedded store, so it imports no properties from the store");
+      register(context, new ImportedConfiguration(context));
+      return;
+    }
     MetastoreProperties properties = MetastoreProperties.of(context.getEnvironment());
     if (!properties.enabled() || !properties.config().enabled()) {
       return;
     }
     Metastore store = EarlyStore.of(context).orElseGet(() -> open(context, properties));
-    ImportedConfiguration loaded = ImportedConfiguration.load(context, store, marks, properties);
+    register(context, ImportedConfiguration.load(context, store, marks, properties));
+  }
+
+  /** Looks only at the names, because a build may lack the values of placeholders. */
+  private static boolean isEmbedded(ConfigurableApplicationContext context) {
+    ConfigurationPropertyName embedded = ConfigurationPropertyName.of("metastore.embedded");
+    for (var source : ConfigurationPropertySources.get(context.getEnvironment())) {
+      if (source.containsDescendantOf(embedded) == ConfigurationPropertyState.PRESENT) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void register(ConfigurableApplicationContext context, ImportedConfiguration loaded) {
     configuration = loaded;
     context.getBeanFactory().registerSingleton(ImportedConfiguration.class.getName(), loaded);
   }

@@ -22,7 +22,7 @@ enum KnownDifference {
       "any order: what it was sorted by is not in the answer, so ties are not seen"),
 
   /** Lease id of a key in a response with keys_only. */
-  KEYS_ONLY_LEASE("masked: 3.4.23 tells the lease; since 3.7 the index answers, which has none"),
+  KEYS_ONLY_LEASE("masked: ours tells the lease, like 3.4.23; 3.7.1 leaves it out"),
 
   /** Operation that refuses a transaction if several could. */
   FIRST_REFUSAL("masked: 3.4 and 3.5 check all puts before all ranges, 3.7 each in its turn"),

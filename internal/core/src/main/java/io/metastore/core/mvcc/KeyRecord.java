@@ -143,13 +143,10 @@ public final class KeyRecord {
 
   /** Returns the record as an entry for clients. */
   public KeyValue toKeyValue(ByteString key) {
-    return metadata(key).setValue(value()).setLease(lease).build();
+    return metadata(key).setValue(value()).build();
   }
 
-  /**
-   * Returns the record as an entry for clients that request keys only. As in etcd it has neither
-   * value nor lease.
-   */
+  /** Returns the record without its value, as an entry for clients that request keys only. */
   public KeyValue toKeyOnly(ByteString key) {
     return metadata(key).build();
   }
@@ -159,6 +156,7 @@ public final class KeyRecord {
         .setKey(key)
         .setCreateRevision(createRevision)
         .setModRevision(modRevision.main())
-        .setVersion(version);
+        .setVersion(version)
+        .setLease(lease);
   }
 }

@@ -89,8 +89,6 @@ final class KeyRecordTest {
             .setValue(Texts.bytes("value"))
             .build();
     assertEquals(expected, record.toKeyValue(Texts.bytes("key")));
-    assertEquals(
-        expected.toBuilder().clearValue().clearLease().build(),
-        record.toKeyOnly(Texts.bytes("key")));
+    assertEquals(expected.toBuilder().clearValue().build(), record.toKeyOnly(Texts.bytes("key")));
   }
 }

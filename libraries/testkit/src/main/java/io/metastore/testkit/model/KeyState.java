@@ -15,9 +15,4 @@ public record KeyState(String key, String value, long create, long mod, long ver
   KeyState withoutValue() {
     return new KeyState(key, "", create, mod, version, lease);
   }
-
-  /** Returns this state without value and lease: what etcd can answer from its index alone. */
-  KeyState withoutValueAndLease() {
-    return new KeyState(key, "", create, mod, version, 0);
-  }
 }

@@ -43,9 +43,7 @@ final class Ranges {
       all = first(all, range.limit());
     }
     if (range.fetch().keysOnly()) {
-      // To sort by value, etcd reads the stored records, and with them the leases.
-      boolean indexed = range.sort().target() != Target.VALUE;
-      all.replaceAll(key -> indexed ? key.withoutValueAndLease() : key.withoutValue());
+      all.replaceAll(KeyState::withoutValue);
     }
     return new Answer.Found(revision, List.copyOf(all), more, count);
   }

@@ -94,12 +94,6 @@ record RangeQuery(ReadState state, RangeRequest request, long revision) {
   /** Returns a record as the reply has it. */
   KeyValue toReply(byte[] key, KeyRecord record) {
     ByteString wrapped = UnsafeByteOperations.unsafeWrap(key);
-    if (!request.getKeysOnly()) {
-      return record.toKeyValue(wrapped);
-    }
-    // For a sort by value etcd reads whole records, so their leases are in the reply.
-    return isByValue()
-        ? record.toKeyValue(wrapped).toBuilder().clearValue().build()
-        : record.toKeyOnly(wrapped);
+    return request.getKeysOnly() ? record.toKeyOnly(wrapped) : record.toKeyValue(wrapped);
   }
 }

@@ -279,8 +279,8 @@ final class RangeReaderTest {
   }
 
   @Test
-  @DisplayName("26: keys_only removes the lease too, unless the keys are sorted by value")
-  void keysOnlyLeavesTheLeaseOut() {
+  @DisplayName("26: keys_only keeps the lease, as before etcd 3.7")
+  void keysOnlyKeepsTheLease() {
     store.drain(
         Proposal.newBuilder()
             .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(9))
@@ -294,7 +294,7 @@ final class RangeReaderTest {
               .filter(kv -> kv.getKey().equals(bytes("a")))
               .findFirst()
               .orElseThrow();
-      assertEquals(0, only.getLease());
+      assertEquals(7, only.getLease());
       assertEquals(9, only.getModRevision());
       assertTrue(only.getValue().isEmpty());
     }

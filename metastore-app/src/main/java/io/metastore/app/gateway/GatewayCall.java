@@ -174,6 +174,8 @@ final class GatewayCall<Q extends Message, R extends Message>
       }
       if (message.getSerializedSize() <= WHOLE_LINE_BYTES_MAX) {
         begin().write(JsonWriter.result(message));
+      } else if (webSocket) {
+        begin().writeAsOneFrame(out -> JsonWriter.result(message, out));
       } else {
         begin().write(out -> JsonWriter.result(message, out), () -> {});
       }

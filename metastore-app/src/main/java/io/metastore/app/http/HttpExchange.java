@@ -5,7 +5,6 @@ import io.metastore.app.account.Account;
 import io.metastore.protocol.logging.LogLine;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
@@ -18,8 +17,6 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
-import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
-import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -206,15 +203,11 @@ public final class HttpExchange {
         WebSocketConnection.open(
             this, pipeline, http1.connection().input(), protocol, messageBytesMax, headers);
     webSocket = opened;
-    ChannelHandlerContext frames = pipeline.context(opened);
+    WebSocketOutput output = opened.output();
     return new HttpStream(
         this,
-        (part, first, last) ->
-            frames.writeAndFlush(
-                first
-                    ? new TextWebSocketFrame(last, 0, Unpooled.wrappedBuffer(part))
-                    : new ContinuationWebSocketFrame(last, 0, Unpooled.wrappedBuffer(part))),
-        () -> frames.writeAndFlush(new CloseWebSocketFrame(WebSocketCloseStatus.NORMAL_CLOSURE)));
+        output,
+        () -> output.close(new CloseWebSocketFrame(WebSocketCloseStatus.NORMAL_CLOSURE)));
   }
 
   /** Requests one message of a client that uses a WebSocket. The listener gets it. */

@@ -24,6 +24,9 @@ public final class HttpStream {
   @FunctionalInterface
   interface Sender {
     ChannelFuture send(byte[] bytes, boolean first, boolean last);
+
+    /** Says that the fragments of the next part have this size in all. */
+    default void announce(long bytes) {}
   }
 
   /** Content of a large part. */
@@ -82,6 +85,34 @@ public final class HttpStream {
     } catch (IOException | RuntimeException e) {
       abort();
       throw e;
+    }
+  }
+
+  /**
+   * Sends a large part that a WebSocket must carry in one frame. Does not wait for the client.
+   *
+   * @param content is written twice, first to find its size
+   */
+  public void writeAsOneFrame(Content content) throws IOException {
+    Counter counter = new Counter();
+    content.writeTo(counter);
+    long bytes = counter.bytes;
+    exchange.executor().execute(() -> parts.announce(bytes));
+    write(content, () -> {});
+  }
+
+  /** Stream that only counts. Belongs to one thread. */
+  private static final class Counter extends OutputStream {
+    private long bytes;
+
+    @Override
+    public void write(int one) {
+      bytes++;
+    }
+
+    @Override
+    public void write(byte[] from, int offset, int length) {
+      bytes += length;
     }
   }
 

@@ -21,6 +21,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketFrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
 import io.netty.handler.flow.FlowControlHandler;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +32,7 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
   private final HttpExchange exchange;
   private final Reservation earlyMemory;
   private byte @Nullable [] early;
-  private byte @Nullable [] unansweredPing;
-  private boolean sendingPong;
+  private @Nullable WebSocketOutput output;
   private boolean requested;
   private @Nullable ChannelHandlerContext context;
 
@@ -88,6 +88,7 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
   @Override
   public void handlerAdded(ChannelHandlerContext ctx) {
     context = ctx;
+    output = new WebSocketOutput(ctx);
     ctx.read();
   }
 
@@ -100,13 +101,12 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
   protected void channelRead0(ChannelHandlerContext ctx, WebSocketFrame frame) {
     switch (frame) {
       case PingWebSocketFrame ping -> {
-        unansweredPing = ByteBufUtil.getBytes(ping.content());
-        answerPing(ctx);
+        output().answer(ByteBufUtil.getBytes(ping.content()));
         ctx.read();
       }
       case PongWebSocketFrame pong -> ctx.read();
       case CloseWebSocketFrame close ->
-          ctx.writeAndFlush(close.retain()).addListener(ChannelFutureListener.CLOSE);
+          output().close(close.retain()).addListener(ChannelFutureListener.CLOSE);
       default -> {
         early = ByteBufUtil.getBytes(frame.content());
         earlyMemory.resize(early.length); // it was admitted while it arrived
@@ -115,19 +115,9 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
     }
   }
 
-  /** Sends one pong at a time, for the latest ping (RFC 6455, section 5.5.3). */
-  private void answerPing(ChannelHandlerContext ctx) {
-    byte[] ping = unansweredPing;
-    if (ping != null && !sendingPong) {
-      unansweredPing = null;
-      sendingPong = true;
-      ctx.writeAndFlush(new PongWebSocketFrame(Unpooled.wrappedBuffer(ping)))
-          .addListener(
-              sent -> {
-                sendingPong = false;
-                answerPing(ctx);
-              });
-    }
+  /** Returns the sender of this connection's frames. */
+  WebSocketOutput output() {
+    return Objects.requireNonNull(output, "open has added this handler");
   }
 
   /** Reads on, because a part of a message may be all that arrived. */

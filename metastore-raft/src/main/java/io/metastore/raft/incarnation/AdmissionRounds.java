@@ -42,7 +42,9 @@ public final class AdmissionRounds {
   private static final Duration PAUSE_MAX = Duration.ofMillis(500);
   private static final String WAITING_FOR =
       "a quorum of the other members, because this member's data"
-          + " directory is new or an older copy. If that is true of most members, use"
+          + " directory is new or an older copy. Start the members that do not answer";
+  private static final String IF_DATA_ARE_LOST =
+      ". If most members have lost their data, use"
           + " --force-new-cluster on the member that has the latest data. To found a new"
           + " cluster instead, stop all members and empty all directories";
 
@@ -170,7 +172,8 @@ public final class AdmissionRounds {
         addresses.clear();
         return;
       }
-      poll.logIfDue(outcomes);
+      // At a first start nothing is lost, and a founder that is missing only has to be started.
+      poll.logIfDue(outcomes, incarnation.state().getClusterUsed() ? IF_DATA_ARE_LOST : "");
       // Two members that wait wake each other.
       TaskScope.pause(PAUSE.toNanos());
       if (wake.tryAcquire(pause.minus(PAUSE).toNanos(), TimeUnit.NANOSECONDS)) {

@@ -93,13 +93,18 @@ public final class PeerPoll {
 
   /** Reports the wait and each member's last answer, if the next line is due. */
   public void logIfDue(Map<String, String> answers) {
+    logIfDue(answers, "");
+  }
+
+  /** Does the same, with advice at the end of the line. */
+  public void logIfDue(Map<String, String> answers, String advice) {
     long now = System.nanoTime();
     if (now - lineDueNanos >= 0) {
       LogLine.info(LOG)
           .addKeyValue("name", name)
           .addKeyValue("waited-s", TimeUnit.NANOSECONDS.toSeconds(now - begunNanos))
           .addKeyValue("answers", new TreeMap<>(answers))
-          .log("still waiting for " + waitingFor);
+          .log("still waiting for " + waitingFor + advice);
       lineDueNanos = now + lines.next().toNanos();
     }
   }

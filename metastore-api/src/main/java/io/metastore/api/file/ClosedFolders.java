@@ -88,10 +88,31 @@ public final class ClosedFolders {
    * Lets the group read a private file, if its folder has the setgid bit and the group reads it.
    */
   public static void shareWithGroup(Path file) throws IOException {
-    if (UnixFile.above(file)
-        .filter(above -> above.passesGroupOn() && (above.granted() & 040) != 0)
-        .isPresent()) {
-      setMode(file, 0640);
+    shareWithGroup(file, file.toAbsolutePath().resolveSibling(""));
+  }
+
+  /** Does the same for a new file or folder anywhere below such a folder, whatever the umask. */
+  public static void shareWithGroup(Path entry, Path top) throws IOException {
+    UnixFile shared =
+        UnixFile.of(top)
+            .filter(UnixFile::passesGroupOn)
+            .filter(one -> (one.granted() & 040) != 0)
+            .orElse(null);
+    UnixFile own = UnixFile.of(entry).orElse(null);
+    if (shared == null || own == null) {
+      return;
+    }
+    int read = Files.isDirectory(entry) ? 050 : 040;
+    if (own.group() == shared.group()) {
+      setMode(entry, own.mode() | read);
+      // A service may be forbidden to name the setgid bit.
+      if (UnixFile.of(entry).filter(now -> (now.mode() & read) != read).isPresent()) {
+        setMode(entry, (own.mode() | read) & 0777);
+      }
+    } else if (!shared.isOpen()) {
+      // The folder above has lost the setgid bit, as it does when a user outside the group changes
+      // its mode. The closed top lets only that group come this far.
+      setMode(entry, own.mode() | read | (read >> 3));
     }
   }
 

@@ -67,6 +67,17 @@ public record UnixFile(int user, int group, int mode) {
   }
 
   /**
+   * Gives an entry that root has created to the owner of its folder, who must be able to go on
+   * there. In a folder for many users it stays root's.
+   */
+  public static void leaveToOwner(Path entry) throws IOException {
+    UnixFile above = above(entry).orElse(null);
+    if (above != null && !above.isSticky()) {
+      boolean unused = above.takeFromRoot(entry);
+    }
+  }
+
+  /**
    * Gives a file of root to this owner. Follows no link, and leaves a file with several names
    * alone, because this owner could have made either of them point to a file of the system.
    *

@@ -140,18 +140,11 @@ final class DirectoryTarget implements BackupTarget {
     return new FileUpload(file, file);
   }
 
-  private static void createFolder(Path folder) throws IOException {
+  private void createFolder(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
       createFolder(folder.resolveSibling(""));
-      leaveToOwner(ClosedFolders.create(folder));
-    }
-  }
-
-  /** The member that owns the directory must be able to go on after root has written there. */
-  private static void leaveToOwner(Path entry) throws IOException {
-    UnixFile above = UnixFile.above(entry).orElse(null);
-    if (above != null && !above.isSticky()) {
-      boolean unused = above.takeFromRoot(entry);
+      ClosedFolders.shareWithGroup(ClosedFolders.create(folder), directory);
+      UnixFile.leaveToOwner(folder);
     }
   }
 
@@ -222,8 +215,8 @@ final class DirectoryTarget implements BackupTarget {
       out.flush();
       channel.force(true);
       channel.close();
-      ClosedFolders.shareWithGroup(written);
-      leaveToOwner(written);
+      ClosedFolders.shareWithGroup(written, directory);
+      UnixFile.leaveToOwner(written);
       if (!written.equals(file)) {
         renamer.rename(written, file);
       }

@@ -14,6 +14,8 @@ module io.metastore.raft {
   exports io.metastore.raft.options;
   exports io.metastore.raft.backup to
       io.metastore.app;
+  exports io.metastore.raft.directory to
+      io.metastore.app;
   exports io.metastore.raft.transport to
       io.metastore.transport.grpc;
 

@@ -36,12 +36,17 @@ final class BackupDoubts {
   private BackupDoubts() {}
 
   static void warn(BackupPlan plan, MemberOptions member) {
-    for (String doubt : of(plan, member.dataDirectory())) {
+    for (String doubt : of(plan, named(member.dataDirectory()))) {
       LogLine.warn(LOG)
           .addKeyValue("name", member.name())
           .addKeyValue(plan.isArchive() ? "archive" : "snapshots", Location.of(plan.target()))
           .log(doubt);
     }
+  }
+
+  /** Under the name etcd, the member's files are one level below the directory that was named. */
+  private static Path named(Path dataDirectory) {
+    return dataDirectory.endsWith("member") ? dataDirectory.resolveSibling("") : dataDirectory;
   }
 
   static List<String> of(BackupPlan plan, Path dataDirectory) {

@@ -5,6 +5,7 @@ import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RolloverFailure;
 import io.metastore.api.file.PrivateFiles;
+import io.metastore.api.file.UnixFile;
 import io.metastore.app.config.AuditOptions;
 import java.io.File;
 import java.io.IOException;
@@ -60,6 +61,10 @@ final class AuditFile implements AuditTarget {
   }
 
   private static FileChannel open(Path path) throws IOException {
+    if (Files.notExists(path)) {
+      PrivateFiles.openForGroup(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND).close();
+      UnixFile.leaveToOwner(path);
+    }
     return PrivateFiles.openForGroup(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 

@@ -7,6 +7,7 @@ import io.metastore.app.logging.ProcessOutput;
 import io.metastore.app.metrics.Instruments;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
+import io.metastore.raft.directory.DirectoryAccess;
 import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.StartException;
 import io.prometheus.metrics.core.metrics.Counter;
@@ -73,7 +74,7 @@ public final class AuditWriter implements AuditLog {
       throw new StartException(
           "audit-log",
           options.file().toString(),
-          "cannot be written: " + FileErrors.describe(e),
+          "cannot be written: " + FileErrors.describe(e) + DirectoryAccess.advice(options.file()),
           e);
     }
   }

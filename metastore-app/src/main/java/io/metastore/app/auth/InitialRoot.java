@@ -25,6 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Turns authentication on in a cluster that has never had a user or a role (ADR 98).
@@ -54,6 +55,7 @@ public final class InitialRoot {
   private final String name;
   private final AuthStore auth;
   private final PasswordFile file;
+  private final boolean required;
   private final Consumer<AuthCommand> applied;
   private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
@@ -61,13 +63,19 @@ public final class InitialRoot {
    * Creates the task without starting it.
    *
    * @param name the member's name, for the log
+   * @param required true to give up if the cluster needs the file and it cannot be used
    * @param applied receives each command of this member that has taken effect
    */
   public InitialRoot(
-      String name, AuthStore auth, PasswordFile file, Consumer<AuthCommand> applied) {
+      String name,
+      AuthStore auth,
+      PasswordFile file,
+      boolean required,
+      Consumer<AuthCommand> applied) {
     this.name = name;
     this.auth = auth;
     this.file = file;
+    this.required = required;
     this.applied = applied;
   }
 
@@ -91,16 +99,63 @@ public final class InitialRoot {
 
   /** Runs until the cluster needs no further step. Repeats a step for as long as it fails. */
   public void run(Passwords passwords) throws InterruptedException {
-    takeSteps(passwords);
+    try {
+      takeSteps(passwords);
+    } catch (StartException e) {
+      finished.completeExceptionally(e);
+      return;
+    }
     finished.complete(null);
+    if (file.isRegular()) {
+      compareWithCluster(passwords);
+    }
   }
 
-  /** Returns a future that completes when {@link #run} has found that no step is left. */
+  /** Says so if root cannot log in with the file, as after a new secret beside an old volume. */
+  private void compareWithCluster(Passwords passwords) throws InterruptedException {
+    try {
+      String password = file.password();
+      AuthState state = currentState();
+      User root = state.user(AuthState.ROOT).orElse(null);
+      if (root != null
+          && state.enabled()
+          && !passwords.matches(password, root.getPassword().toByteArray()).get()) {
+        // Somebody who has changed the password knows that the file is outdated.
+        LogLine.at(LOG, isMarked(root) ? Level.WARN : Level.INFO)
+            .addKeyValue("name", name)
+            .log(
+                "root has another password than the one in initial-root-password-file, which counts"
+                    + " only in a new cluster; log in with root's present password, and change it with"
+                    + " `metastore user passwd root`");
+      }
+    } catch (StartException | ExecutionException e) {
+      LogLine.warn(LOG)
+          .addKeyValue("name", name)
+          .addKeyValue("because", e.getMessage())
+          .log("initial-root-password-file cannot be compared with root's password");
+    }
+  }
+
+  /** Waits for a leader, because the own store may have an older password. */
+  private AuthState currentState() throws InterruptedException {
+    while (true) {
+      try {
+        return auth.currentState().get();
+      } catch (ExecutionException e) {
+        TaskScope.pause(RETRY_INTERVAL.toNanos());
+      }
+    }
+  }
+
+  /**
+   * Returns a future that completes when {@link #run} has found that no step is left. It fails with
+   * a {@link StartException} if a required file cannot be used.
+   */
   public CompletableFuture<Void> finished() {
     return finished.copy();
   }
 
-  private void takeSteps(Passwords passwords) throws InterruptedException {
+  private void takeSteps(Passwords passwords) throws InterruptedException, StartException {
     String reported = "";
     while (!auth.state().enabled()) {
       try {
@@ -119,6 +174,9 @@ public final class InitialRoot {
               .log("authentication is on, and the user root has the initial password");
         }
       } catch (ExecutionException | StartException e) {
+        if (required && e instanceof StartException refusal) {
+          throw refusal;
+        }
         Optional<String> trouble = trouble(e);
         if (isPending() && trouble.isPresent() && !trouble.get().equals(reported)) {
           reported = trouble.get();

@@ -1,21 +1,28 @@
 package io.metastore.app.auth;
 
+import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.StartException;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.StandardStreams;
+import io.metastore.tools.terminal.StrayCharacters;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * File whose first line is a password, as for the client's {@code --password-file}. It is read when
  * it is first needed, and then never again, because it may be a pipe. One thread uses it at a time.
  */
 public final class PasswordFile {
+  private static final Logger LOG = LoggerFactory.getLogger(PasswordFile.class);
+  private static final int REST_BYTES_MAX = 4096;
+
   private final Path path;
   // Null until the file has been read.
   private @Nullable String password;
@@ -33,13 +40,34 @@ public final class PasswordFile {
   public String password() throws StartException {
     if (password == null) {
       password = checked(firstLine());
+      StrayCharacters.in(password).ifPresent(stray -> warn("the password includes " + stray));
     }
     return password;
   }
 
+  /** Returns true if there is no such file. */
+  public boolean isMissing() {
+    return Files.notExists(path);
+  }
+
+  /** Returns true if reading it cannot wait for a writer. */
+  boolean isRegular() {
+    return Files.isRegularFile(path);
+  }
+
+  private void warn(String doubt) {
+    LogLine.warn(LOG).addKeyValue("initial-root-password-file", path).log(doubt);
+  }
+
   private String firstLine() throws StartException {
     try (InputStream in = Files.newInputStream(path)) {
-      return StandardStreams.firstLine(in);
+      String line = StandardStreams.firstLine(in);
+      // A pipe may stay open.
+      if (isRegular()
+          && !new String(in.readNBytes(REST_BYTES_MAX), StandardCharsets.UTF_8).isBlank()) {
+        warn("the file has several lines, and only the first one is the password");
+      }
+      return line;
     } catch (IOException e) {
       throw refusal("cannot be read: " + FileErrors.describe(e).replace(path + ": ", ""));
     } catch (CommandFailure e) {

@@ -68,7 +68,7 @@ final class Banner {
                 automatic
                     .map(cluster -> String.join(", ", cluster.addresses()))
                     .orElse(list(config.member().peerUrls())),
-                config.member().dataDirectory(),
+                config.member().namedDirectory(),
                 config.engine().name(),
                 endpoint,
                 config.service().auth().rootPasswordFile().isPresent() ? " --user=root" : ""));

@@ -4,7 +4,7 @@ import io.metastore.api.file.ShellWords;
 import io.metastore.app.config.ConfigException;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.backup.etcd.EtcdDirectory;
-import io.metastore.raft.backup.StoppedMember;
+import io.metastore.raft.directory.MemberFolder;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,10 +28,10 @@ final class EtcdDataCheck {
    *     over
    */
   static List<String> run(ServerConfig config) throws ConfigException {
-    Path ours = config.member().dataDirectory();
+    Path ours = config.member().namedDirectory();
     boolean unnamed = config.hasDefaultDataDirectory();
     Path etcd = unnamed ? Path.of(config.member().name() + ".etcd").toAbsolutePath() : ours;
-    if (unnamed && !StoppedMember.isIn(ours) && EtcdTakeover.hasFormerFiles(etcd)) {
+    if (unnamed && !MemberFolder.hasMember(ours) && EtcdTakeover.hasFormerFiles(etcd)) {
       throw new ConfigException(
           "%s holds data that were taken over from etcd, and this member would be empty: add --data-dir"
               .formatted(etcd));
@@ -41,7 +41,7 @@ final class EtcdDataCheck {
     if (!closed && !EtcdDirectory.isOne(etcd)) {
       return List.of();
     }
-    if (StoppedMember.isIn(ours)) {
+    if (MemberFolder.hasMember(ours)) {
       return unnamed
           ? List.of(
               ("%s holds data of etcd, which is not served: this member has its own in %s. To"

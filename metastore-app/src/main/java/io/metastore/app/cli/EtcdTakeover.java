@@ -11,6 +11,8 @@ import io.metastore.backup.etcd.TakeoverMark;
 import io.metastore.raft.backup.LoadedStore;
 import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.backup.StoppedMember;
+import io.metastore.raft.directory.MemberDeletion;
+import io.metastore.raft.directory.MemberFolder;
 import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.FileErrors;
@@ -39,28 +41,38 @@ final class EtcdTakeover {
   /**
    * Takes over a server's directory, if it is freshly restored.
    *
-   * @return true if the directory has data of etcd that were taken over, now or earlier
+   * @return true if the folder {@code member} is known to have no data of etcd that are not served
    * @throws ConfigException if a member's own data would hide a later restore
    */
-  static boolean run(ServerConfig config, StorageEngineProvider engine)
+  static boolean run(ServerConfig config, StorageEngineProvider engine, Dialect dialect)
       throws ConfigException, StartException, IOException {
-    Path directory = config.member().dataDirectory();
-    requireAccess(config);
+    Path directory = config.member().namedDirectory();
+    Path home = config.member().dataDirectory();
+    prepare(config, dialect);
+    boolean used = StoppedMember.isOrWasIn(home);
+    if (used && isInside(config) && !EtcdDirectory.hasDatabase(directory)) {
+      return true;
+    }
     if (!EtcdDirectory.isOne(directory)) {
       return false;
     }
-    boolean used = StoppedMember.isOrWasIn(directory);
     if (used && TakeoverMark.holds(directory)) {
       return true;
     }
     Path wal = EtcdDirectory.wal(directory, config.engine().log().directory().orElse(directory));
     Optional<RestoredCluster> restored = read(wal);
+    boolean replaced =
+        isInside(config)
+            || (MemberDeletion.isWatched(home) && EtcdDirectory.hasDatabase(directory));
     if (used
-        && (restored.isPresent() || TakeoverMark.exists(directory) || hasFormerFiles(directory))) {
+        && (replaced
+            || restored.isPresent()
+            || TakeoverMark.exists(directory)
+            || hasFormerFiles(directory))) {
       throw new ConfigException(
-          ("%s: has a member's data, and other data of etcd in %s. To start from etcd's data, move"
-                  + " everything else out of the directory. To keep the member's data, move that folder away")
-              .formatted(config.spelled("data-dir"), directory.resolve("member")));
+          ("%s: has a member's data, and other data of etcd in member/snap and member/wal. To start from etcd's data, move"
+                  + " everything else out of the directory. To keep the member's data, move the files in those two folders away")
+              .formatted(config.spelled("data-dir")));
     }
     if (restored.isEmpty()) {
       return false;
@@ -78,10 +90,30 @@ final class EtcdTakeover {
     return true;
   }
 
-  /** Data that this user cannot see would count as missing. */
-  private static void requireAccess(ServerConfig config) throws ConfigException, StartException {
+  private static boolean isInside(ServerConfig config) {
+    return !config.member().dataDirectory().equals(config.member().namedDirectory());
+  }
+
+  /** Brings the member's files to their place, and refuses a member that must not start. */
+  private static void prepare(ServerConfig config, Dialect dialect)
+      throws ConfigException, StartException {
+    Path directory = config.member().namedDirectory();
+    Path home = config.member().dataDirectory();
     try {
-      StoppedMember.requireAccess(config.member().dataDirectory());
+      // Data that this user cannot see would count as missing.
+      StoppedMember.requireAccess(directory);
+      StoppedMember.requireAccess(home);
+      if (!isInside(config) && DatabasePlaceholder.isWithData(directory.resolve("member"))) {
+        throw new ConfigException(
+            config.spelled("data-dir")
+                + ": has one member in the folder member, and another one beside that folder. Move one of them away");
+      }
+      if (dialect == Dialect.ETCD) {
+        if (isInside(config)) {
+          MemberFolder.moveIn(directory);
+        }
+        MemberDeletion.requireNone(directory, home);
+      }
     } catch (StartException e) {
       if (e.kind() != StartException.Kind.SETTING) {
         throw e;
@@ -92,23 +124,43 @@ final class EtcdTakeover {
 
   /**
    * Leaves a placeholder instead of etcd's database, after a takeover and under the name etcd. The
-   * member does not need it, so a failure is only logged.
+   * member does not need it, so most failures are only logged.
+   *
+   * @throws StartException if an earlier release would take the same data over again
    */
-  static void leavePlaceholder(ServerConfig config, Dialect dialect) {
-    Path directory = config.member().dataDirectory();
+  static void leavePlaceholder(ServerConfig config, Dialect dialect) throws StartException {
+    Path directory = config.member().namedDirectory();
+    Path home = config.member().dataDirectory();
     boolean wanted =
-        dialect == Dialect.ETCD || TakeoverMark.exists(directory) || hasFormerFiles(directory);
-    if (!wanted || !StoppedMember.isIn(directory)) {
+        dialect == Dialect.ETCD
+            || isInside(config)
+            || TakeoverMark.exists(directory)
+            || hasFormerFiles(directory);
+    if (!wanted || !StoppedMember.isIn(home)) {
       return;
     }
-    // Release 0.5 takes the placeholder for a database. It needs the mark to pass over etcd's log
-    // in a --wal-dir, and to join anew. Otherwise a mark only makes it refuse a copied directory.
-    boolean marked =
-        config.engine().log().directory().flatMap(EtcdTakeover::read).isPresent()
-            || config.membership().automatic().isPresent();
     try {
-      DatabasePlaceholder.write(directory, marked);
+      if (isInside(config)) {
+        if (!DatabasePlaceholder.isWithData(home)) {
+          MemberFolder.closeAround(directory);
+        }
+        DatabasePlaceholder.writeWithData(directory);
+      } else {
+        DatabasePlaceholder.write(directory, needsMark(config));
+      }
+      boolean written = DatabasePlaceholder.isIn(directory) || DatabasePlaceholder.isWithData(home);
+      if (written && dialect == Dialect.ETCD && !MemberDeletion.isWatched(home)) {
+        MemberDeletion.watch(home);
+      }
     } catch (IOException e) {
+      if (isInside(config) && EtcdDirectory.hasDatabase(directory)) {
+        throw new StartException(
+            FileErrors.isDiskFailure(e) ? StartException.Kind.DISK : StartException.Kind.SETTING,
+            "data-dir",
+            directory.toString(),
+            "etcd's files cannot be moved aside: " + FileErrors.describe(e),
+            e);
+      }
       LOG.atWarn()
           .addKeyValue("because", FileErrors.describe(e))
           .log(
@@ -116,9 +168,29 @@ final class EtcdTakeover {
     }
   }
 
+  /**
+   * Release 0.5 takes the placeholder for a database. It needs the mark to pass over etcd's log in
+   * a --wal-dir, and to join anew. Otherwise a mark only makes it refuse a copied directory.
+   */
+  private static boolean needsMark(ServerConfig config) {
+    return config.engine().log().directory().flatMap(EtcdTakeover::read).isPresent()
+        || config.membership().automatic().isPresent();
+  }
+
+  /** Returns a warning if a runbook for etcd would not find the data of a member. */
+  static List<String> warnings(ServerConfig config, Dialect dialect) {
+    return dialect == Dialect.ETCD
+            && !isInside(config)
+            && StoppedMember.isIn(config.member().dataDirectory())
+        ? List.of(
+            "this member's data are beside the folder member, not in it; copy, move or delete the whole data directory instead")
+        : List.of();
+  }
+
   /** Returns true if a takeover has moved etcd's files aside. */
   static boolean hasFormerFiles(Path directory) {
-    return Files.exists(directory.resolve(DatabasePlaceholder.FORMER_FILES));
+    return Files.exists(directory.resolve(DatabasePlaceholder.FORMER_FILES))
+        || Files.exists(directory.resolve("member").resolve(DatabasePlaceholder.FORMER_FILES));
   }
 
   private static Optional<RestoredCluster> read(Path wal) {

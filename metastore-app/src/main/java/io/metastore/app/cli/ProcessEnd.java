@@ -90,6 +90,16 @@ final class ProcessEnd {
         });
   }
 
+  /** Closes a server whose start has proved wrong, and throws the reason. */
+  void refuse(Server server, StartException reason) throws StartException, InterruptedException {
+    var unused =
+        restart(
+            server,
+            () -> {
+              throw reason;
+            });
+  }
+
   private Server run(Start start) throws StartException, InterruptedException {
     try {
       Server server = start.run();

@@ -15,9 +15,11 @@ import io.metastore.app.plugin.StorageEngines;
 import io.metastore.app.server.Server;
 import io.metastore.app.systemd.ServiceNotifier;
 import io.metastore.raft.Node;
+import io.metastore.raft.directory.DirectoryAccess;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -59,7 +62,7 @@ import picocli.CommandLine.Model.OptionSpec;
       "3:out of heap memory",
       "4:not started: the member's data are damaged",
       "5:not started: the disk is full or fails",
-      "7:not started yet: its turn to join, a name in DNS or its address is missing; try again"
+      "7:not started yet: its turn to join, a leader, a name in DNS or its address is missing; try again"
     })
 final class ServeCommand implements Callable<Integer> {
   /** Name of the command in etcd's dialect. */
@@ -182,7 +185,13 @@ final class ServeCommand implements Callable<Integer> {
       Logging.start(log.level(), log.format(), log.outputs(), log.rotation());
     } catch (IOException e) {
       throw new ConfigException(
-          config.spelled("log-outputs") + ": cannot be written: " + e.getMessage());
+          config.spelled("log-outputs")
+              + ": cannot be written: "
+              + e.getMessage()
+              + log.outputs().stream()
+                  .map(Path::of)
+                  .map(DirectoryAccess::advice)
+                  .collect(Collectors.joining()));
     }
     warnOfRejectedCache();
     if (!config.remarks().ignored().isEmpty()) {
@@ -195,10 +204,11 @@ final class ServeCommand implements Callable<Integer> {
     warn(engines.warnings());
     StorageEngineProvider engine = engines.named(config.engine().name(), config.spelled("storage"));
     try (ServiceNotifier notifier = ServiceNotifier.start(environment)) {
-      if (!EtcdTakeover.run(config, engine)) {
+      if (!EtcdTakeover.run(config, engine, dialect)) {
         warn(EtcdDataCheck.run(config));
       }
       EtcdTakeover.leavePlaceholder(config, dialect);
+      warn(EtcdTakeover.warnings(config, dialect));
       return serve(config, engine, notifier);
     }
   }
@@ -223,7 +233,7 @@ final class ServeCommand implements Callable<Integer> {
             EtcdTakeover.leavePlaceholder(config, dialect);
             return started;
           };
-      Server server = end.start(start);
+      Server server = start(config, end, start);
       notifier.listening(server.node());
       Banner.print(config, Banner.isAlone(config, server.node()), out);
       if (dialect == Dialect.ETCD) {
@@ -233,6 +243,10 @@ final class ServeCommand implements Callable<Integer> {
       while (end.endsMisplaced(server)) {
         server = end.restart(server, start);
         notifier.listening(server.node());
+      }
+      StartException refusal = server.lateRefusal().orElse(null);
+      if (refusal != null) {
+        end.refuse(server, refusal);
       }
       return end.await(server);
     } catch (StartException e) {
@@ -247,6 +261,15 @@ final class ServeCommand implements Callable<Integer> {
       }
       throw e;
     }
+  }
+
+  private static Server start(ServerConfig config, ProcessEnd end, ProcessEnd.Start start)
+      throws StartException, InterruptedException {
+    boolean repeated = RepeatedRecovery.isAsked(config);
+    Server server = end.start(start);
+    Optional<ProcessEnd.Start> next =
+        repeated ? RepeatedRecovery.await(config, server, start) : Optional.empty();
+    return next.isPresent() ? end.restart(server, next.get()) : server;
   }
 
   private static void warnOfRejectedCache() {

@@ -3,7 +3,7 @@ package io.metastore.app.config;
 import io.metastore.api.net.Urls;
 import io.metastore.app.config.value.ClusterState;
 import io.metastore.app.config.value.Setting;
-import io.metastore.raft.Node;
+import io.metastore.raft.directory.MemberFolder;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -44,7 +44,7 @@ record InitialCluster(Map<String, List<URI>> members, AdvertisedUrls own, List<S
       // Also with data: a directory that waited for its founders must not found a cluster alone.
       return listed ? listed(found, name, own, hosts) : alone(name, own, List.of());
     }
-    if (Node.hasData(dataDirectory)) {
+    if (MemberFolder.hasMember(dataDirectory)) {
       return listed ? atRestart(found, name, own, hosts.impatient()) : alone(name, own, List.of());
     }
     if (discovered) {

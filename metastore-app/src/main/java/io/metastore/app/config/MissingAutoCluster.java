@@ -1,7 +1,7 @@
 package io.metastore.app.config;
 
 import io.metastore.app.config.value.Nearest;
-import io.metastore.raft.Node;
+import io.metastore.raft.directory.MemberFolder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -33,7 +33,7 @@ final class MissingAutoCluster {
     boolean hasToken = !token.isBlank() && !token.equals(Settings.INITIAL_CLUSTER_TOKEN.fallback());
     if (similar.values().stream().anyMatch(text -> hasToken || text.matches("(?s).*:\\d.*"))
         && similar.entrySet().stream().noneMatch(MissingAutoCluster::turnsOff)
-        && !Node.hasData(dataDirectory)) {
+        && !MemberFolder.hasMember(dataDirectory)) {
       throw new ConfigException(
           String.join(", ", similar.keySet())
               + ": automatic membership has no addresses, so each instance would found a cluster"

@@ -4,7 +4,7 @@ import io.metastore.app.config.value.Names;
 import io.metastore.app.config.value.Nearest;
 import io.metastore.app.config.value.Setting;
 import io.metastore.app.config.value.Setting.Refusal;
-import io.metastore.raft.Node;
+import io.metastore.raft.directory.MemberFolder;
 import io.metastore.raft.options.SystemText;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -210,7 +210,7 @@ final class Resolution {
         continue;
       }
       if (!row.get().accepts(value.text())
-          && !(EtcdFlags.isForFirstStart(name) && Node.hasData(dataDirectory))) {
+          && !(EtcdFlags.isForFirstStart(name) && MemberFolder.hasMember(dataDirectory))) {
         throw value.refuse(row.get().refusal());
       }
       if (EtcdFlags.isOff(value.text()) || row.get().remark().isEmpty()) {

@@ -8,6 +8,7 @@ import io.metastore.app.config.value.LogFormat;
 import io.metastore.app.config.value.LogLevel;
 import io.metastore.app.config.value.LogRotation;
 import io.metastore.app.config.value.MetricsDetail;
+import io.metastore.raft.directory.MemberFolder;
 import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.raft.options.RaftLogOptions;
@@ -54,7 +55,9 @@ public record ServerConfig(
   /**
    * Identity and addresses of a member.
    *
-   * @param dataDirectory absolute path
+   * @param namedDirectory absolute path of {@code --data-dir}
+   * @param dataDirectory directory of the member's files: the named one, or its {@link
+   *     MemberFolder}
    * @param clientUrls URLs on which clients are served
    * @param advertiseClientUrls URLs that clients get in the member list
    * @param peerUrls URLs on which the other members are served; none if the instance chooses
@@ -63,6 +66,7 @@ public record ServerConfig(
    */
   public record MemberSettings(
       String name,
+      Path namedDirectory,
       Path dataDirectory,
       List<URI> clientUrls,
       List<URI> advertiseClientUrls,
@@ -158,7 +162,8 @@ public record ServerConfig(
       throws ConfigException {
     Resolution found = Resolution.of(flags, environment, dialect);
     ServerConfig config = of(found, environment, dialect, true);
-    MissingAutoCluster.check(found, config.member().dataDirectory());
+    MissingAutoCluster.check(found, config.member().namedDirectory());
+    StrayValues.requireNoDataBeside(found, config.member().namedDirectory(), dialect);
     return config;
   }
 
@@ -198,6 +203,7 @@ public record ServerConfig(
         new MemberSettings(
             name,
             dataDirectory,
+            MemberFolder.home(dataDirectory, dialect == Dialect.ETCD),
             listen.clients(),
             advertised.urls(),
             automatic.isPresent() ? List.of() : peers.listenUrls(),
@@ -320,6 +326,7 @@ public record ServerConfig(
       Map<String, String> environment)
       throws ConfigException {
     List<String> warnings = new ArrayList<>(ignored.warnings());
+    warnings.addAll(StrayValues.warnings(found));
     warnings.addAll(ofUrls);
     warnings.addAll(MemoryLimit.warnings(found));
     warnings.addAll(LoggingSettings.warnings(found));

@@ -12,7 +12,6 @@ import io.metastore.app.config.value.LogFormat;
 import io.metastore.app.config.value.LogLevel;
 import io.metastore.app.config.value.LogRotation;
 import io.metastore.core.task.TaskScope;
-import java.io.FileOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -86,7 +85,7 @@ public final class Logging {
       return standard;
     }
     if (rotation == null || (Files.exists(file) && !Files.isRegularFile(file))) {
-      return new FileOutputStream(file.toFile(), true);
+      return RotatingFile.append(file);
     }
     RotatingFile rotating = new RotatingFile(file, rotation, InstantSource.system());
     // A platform thread, because a compression takes seconds. The next start repeats an unfinished

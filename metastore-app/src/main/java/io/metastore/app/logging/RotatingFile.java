@@ -1,5 +1,6 @@
 package io.metastore.app.logging;
 
+import io.metastore.api.file.UnixFile;
 import io.metastore.app.config.value.LogRotation;
 import java.io.File;
 import java.io.FileOutputStream;
@@ -40,15 +41,34 @@ final class RotatingFile extends OutputStream {
   private final Semaphore rotations = new Semaphore(1);
 
   RotatingFile(Path file, LogRotation rules, InstantSource time) throws IOException {
-    // The next line reports a folder that is still missing.
-    boolean unused = file.toAbsolutePath().resolveSibling("").toFile().mkdirs();
-    new FileOutputStream(file.toFile(), true).close();
+    createFolder(file.toAbsolutePath().resolveSibling(""));
+    append(file).close();
     path = file.toRealPath();
     String name = String.valueOf(path.getFileName());
     stem = name.replaceFirst("\\.[^.]*$", "");
     extension = name.substring(stem.length());
     this.rules = rules;
     clock = time.withZone(rules.localTime() ? ZoneId.systemDefault() : ZoneOffset.UTC);
+  }
+
+  /** A failure shows when the file is opened. */
+  private static void createFolder(Path folder) throws IOException {
+    if (Files.notExists(folder)) {
+      createFolder(folder.resolveSibling(""));
+      if (folder.toFile().mkdir()) {
+        UnixFile.leaveToOwner(folder);
+      }
+    }
+  }
+
+  /** Opens a log file. One that root creates goes to the owner of its folder. */
+  static OutputStream append(Path file) throws IOException {
+    if (Files.notExists(file)) {
+      new FileOutputStream(file.toFile(), true).close();
+      UnixFile.leaveToOwner(file);
+    }
+    // Not a channel, which fails on an interrupted thread.
+    return new FileOutputStream(file.toFile(), true);
   }
 
   @Override
@@ -69,8 +89,7 @@ final class RotatingFile extends OutputStream {
           createLike(old, path);
         }
       }
-      // Not a channel, which fails on an interrupted thread.
-      try (OutputStream out = new FileOutputStream(file, true)) {
+      try (OutputStream out = append(path)) {
         out.write(bytes, offset, length);
       }
     } catch (IOException e) {
@@ -83,7 +102,7 @@ final class RotatingFile extends OutputStream {
   }
 
   private static void createLike(Path model, Path file) throws IOException {
-    new FileOutputStream(file.toFile(), true).close();
+    append(file).close();
     if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
       Files.setPosixFilePermissions(file, Files.getPosixFilePermissions(model));
     }

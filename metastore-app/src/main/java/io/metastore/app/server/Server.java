@@ -21,6 +21,7 @@ import io.metastore.app.port.PortSecurity;
 import io.metastore.app.version.Versions;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.Node;
+import io.metastore.raft.options.ClusterEntry;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.NodeOptions;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,6 +69,8 @@ public final class Server implements AutoCloseable {
   private final AtomicBoolean closing = new AtomicBoolean();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final CompletableFuture<Void> terminated;
+  // Written once, before the end.
+  private volatile @Nullable StartException lateRefusal;
 
   private Server(String name, Node node, ClientFront frontEnd, AuditLog audit) {
 
@@ -95,7 +99,8 @@ public final class Server implements AutoCloseable {
       ServerConfig config, StorageEngineProvider storage, NodeStarter nodes, Duration drain)
       throws StartException, InterruptedException {
     ServerConfig.MemberSettings member = config.member();
-    Optional<PasswordFile> rootPassword = rootPassword(config);
+    boolean isNew = !Node.hasData(member.dataDirectory());
+    Optional<PasswordFile> rootPassword = rootPassword(config, isNew);
     AddressCheck check = new AddressCheck();
     PortAddresses clients = check.take(config.spelled("listen-client-urls"), member.clientUrls());
     PortAddresses http =
@@ -129,7 +134,8 @@ public final class Server implements AutoCloseable {
         }
         Optional<InitialRoot> root =
             rootPassword.map(
-                file -> new InitialRoot(member.name(), node.auth(), file, own::usersChanged));
+                file ->
+                    new InitialRoot(member.name(), node.auth(), file, isNew, own::usersChanged));
         ClientFront frontEnd =
             ClientFront.open(
                 node,
@@ -158,15 +164,31 @@ public final class Server implements AutoCloseable {
   }
 
   /**
-   * Returns the file with the initial password of root. Only a new member refuses to start without
-   * it, so the file may be deleted once the cluster runs.
+   * Returns the file with the initial password of root. A new member refuses to start if it cannot
+   * use the file. But the file may have been deleted, and the member may replace one of a cluster
+   * that has users. So with other members, a missing file is refused only once the cluster needs
+   * it.
    */
-  private static Optional<PasswordFile> rootPassword(ServerConfig config) throws StartException {
-    Optional<PasswordFile> file = config.service().auth().rootPasswordFile().map(PasswordFile::new);
-    if (file.isPresent() && !Node.hasData(config.member().dataDirectory())) {
-      String unused = file.get().password();
+  private static Optional<PasswordFile> rootPassword(ServerConfig config, boolean isNew)
+      throws StartException {
+    PasswordFile file =
+        config.service().auth().rootPasswordFile().map(PasswordFile::new).orElse(null);
+    if (file == null || !isNew) {
+      return Optional.ofNullable(file);
     }
-    return file;
+    boolean alone =
+        config.cluster().initialCluster().size() == 1
+            && config.cluster().entry().may(ClusterEntry.Right.FOUND)
+            && config.membership().automatic().isEmpty();
+    if (alone || !file.isMissing()) {
+      String unused = file.password();
+    } else {
+      LogLine.warn(LOG)
+          .addKeyValue("name", config.member().name())
+          .log(
+              "initial-root-password-file is missing; this member exits unless its cluster has users already");
+    }
+    return Optional.of(file);
   }
 
   private static ClientFront.Limits limits(ServerConfig config, Duration drain) {
@@ -192,6 +214,7 @@ public final class Server implements AutoCloseable {
         .addKeyValue("heap-mib", memory.describe(MemoryShare.Area.HEAP))
         .addKeyValue("network-mib", memory.describe(MemoryShare.Area.NETWORK))
         .log("sizes of queues, caches and buffers");
+    var unusedRefusal = rootExists.whenComplete((done, failure) -> refuse(failure));
     CompletableFuture<Void> ready = node.ready().thenCompose(current -> rootExists);
     if (!ready.isDone()) {
       log(config, "listening for clients, waiting for the cluster");
@@ -206,6 +229,20 @@ public final class Server implements AutoCloseable {
                     new NodeOverview(node).logMixedReleases(name);
                   }
                 });
+  }
+
+  private void refuse(@Nullable Throwable failure) {
+    if (failure != null && failure.getCause() instanceof StartException refusal) {
+      lateRefusal = refusal;
+      terminated.completeExceptionally(refusal);
+    }
+  }
+
+  /**
+   * Returns the reason if the server has ended because a setting proved unusable after its start.
+   */
+  public Optional<StartException> lateRefusal() {
+    return Optional.ofNullable(lateRefusal);
   }
 
   /**
@@ -227,7 +264,7 @@ public final class Server implements AutoCloseable {
         .addKeyValue("client-urls", config.member().clientUrls())
         .addKeyValue("client-http-urls", config.service().http().urls())
         .addKeyValue("peer-urls", config.member().peerUrls())
-        .addKeyValue("data-dir", config.member().dataDirectory())
+        .addKeyValue("data-dir", config.member().namedDirectory())
         .addKeyValue("storage", config.engine().name())
         .log(event);
   }

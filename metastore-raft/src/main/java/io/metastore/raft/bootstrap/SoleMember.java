@@ -8,6 +8,7 @@ import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.mvcc.StoredDescent;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.directory.MemberFiles;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.directory.NodeStorage;
 import io.metastore.raft.join.MemberIdentity;
@@ -38,7 +39,6 @@ import org.slf4j.LoggerFactory;
 final class SoleMember {
   private static final Logger LOG = LoggerFactory.getLogger(SoleMember.class);
   private static final String SETTING = "force-new-cluster";
-  private static final String DONE = "forced-new-cluster";
 
   private SoleMember() {}
 
@@ -49,7 +49,7 @@ final class SoleMember {
    */
   static void prepare(NodeOptions options) throws StartException {
     Path path = options.member().dataDirectory();
-    Path done = path.resolve(DONE);
+    Path done = path.resolve(MemberFiles.FORCED);
     try {
       boolean forced = Files.exists(done);
       if (!options.cluster().forceNew()) {
@@ -61,7 +61,7 @@ final class SoleMember {
         LogLine.warn(LOG)
             .addKeyValue("name", options.member().name())
             .log(
-                "--force-new-cluster was done at an earlier start and has no effect, leave it out");
+                "--force-new-cluster was done at an earlier start, and counts again only if this member finds no leader; leave it out unless the majority is lost again");
       } else {
         found(options, path);
         ClosedFolders.close(Files.createFile(done));

@@ -186,6 +186,21 @@ public final class DirectoryAccess {
         .collect(Collectors.joining(" "));
   }
 
+  /**
+   * Returns the end of a refusal for a file that another user owns and this one cannot write;
+   * otherwise the empty text.
+   */
+  public static String advice(Path file) {
+    try {
+      return Files.isRegularFile(file) && !Files.isWritable(file) && !isOurs(file)
+          ? "; it belongs to the user %s, so run as root: %s"
+              .formatted(owner(file), command("chown", List.of(file)))
+          : "";
+    } catch (IOException e) {
+      return "";
+    }
+  }
+
   /** Warns if other users can look into the directory of a member, or into its log. */
   public static void warnIfOpen(Path directory) {
     try {

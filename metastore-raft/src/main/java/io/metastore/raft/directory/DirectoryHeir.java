@@ -37,6 +37,9 @@ record DirectoryHeir(
     }
     Optional<UnixFile> heir =
         user(directory.resolve(DataDirectory.IDENTITY_FILE)).or(() -> user(directory));
+    if (directory.endsWith(MemberFolder.NAME) && Files.notExists(directory)) {
+      heir = user(directory.resolveSibling(""));
+    }
     return new DirectoryHeir(directory, real, heir, created, !DataDirectory.holdsMember(directory));
   }
 
@@ -84,6 +87,10 @@ record DirectoryHeir(
     if (isInPlace(real)) {
       for (Path entry : MemberFiles.all(real)) {
         given += give(user, entry);
+      }
+      if (real.endsWith(MemberFolder.NAME)) {
+        // As with etcd, the member's own certificates are beside its folder.
+        given += give(user, real.resolveSibling("fixtures"));
       }
       // The heir could have pointed an older link to any folder of root.
       if (log != null

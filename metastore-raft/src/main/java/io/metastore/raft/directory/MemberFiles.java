@@ -29,9 +29,12 @@ import org.jspecify.annotations.Nullable;
  * Stateless.
  */
 public final class MemberFiles {
+  /** File that records {@code --force-new-cluster} until a start without it. */
+  public static final String FORCED = "forced-new-cluster";
+
   /** Entries that exist only while the directory has an identity, or is being restored. */
   static final Set<String> OF_MEMBER =
-      Set.of(DataDirectory.LOG_MARK, "joined", "forced-new-cluster", RestoredDirectory.TEMPORARY);
+      Set.of(DataDirectory.LOG_MARK, "joined", FORCED, RestoredDirectory.TEMPORARY);
 
   private static final Set<String> BEFORE_START =
       Set.of("lost+found", "fixtures", "token", "member", "newcomer", DataDirectory.LOCK_FILE);
@@ -123,6 +126,7 @@ public final class MemberFiles {
     return !DataDirectory.holdsMember(directory)
         && !RestoredDirectory.isUnfinished(directory)
         && !EtcdDirectory.isOne(directory)
+        && !MemberFolder.hasMember(directory)
         && remnant(directory).isEmpty();
   }
 
@@ -139,6 +143,10 @@ public final class MemberFiles {
               + " that directory: metastore snapshot restore "
               + directory
               + " --data-dir=<new directory>");
+    }
+    if (DatabasePlaceholder.isWithData(directory.resolve(MemberFolder.NAME))) {
+      throw DataDirectory.refused(
+          directory, "has a member in its folder member: use that folder, or name a new directory");
     }
     Optional<Path> remnant = remnant(directory);
     if (remnant.isEmpty()) {
@@ -164,23 +172,36 @@ public final class MemberFiles {
           "has only the folder member of a former member, which holds no data: copy the whole"
               + " data directory, or restore a snapshot. To begin empty, delete that folder");
     }
+    if (DatabasePlaceholder.isWithData(directory) && !SetAside.wasUsed(directory)) {
+      throw DataDirectory.refused(
+          directory,
+          "has only the folder snap of a former member, which holds no data: copy the whole folder"
+              + " member, or restore a snapshot. To begin empty, delete the folder member");
+    }
   }
 
   /** Refuses to found a member in the folder above the data that its operator has meant. */
   static void requireNoneBelow(Path directory) throws IOException, StartException {
-    for (Path child : StoreFolders.entries(directory)) {
-      if (DataDirectory.holdsMember(child) || Files.exists(child.resolve("member/snap/db"))) {
-        throw DataDirectory.refused(
-            directory,
-            "has no member, but "
-                + child
-                + " has data: use that directory, or name a new directory");
-      }
+    List<Path> below = dataBelow(directory);
+    if (!below.isEmpty()) {
+      throw DataDirectory.refused(
+          directory,
+          "has no member, but "
+              + below.getFirst()
+              + " has data: use that directory, or name a new directory");
     }
   }
 
+  /** Returns the entries that are data directories, of a member or of etcd. */
+  static List<Path> dataBelow(Path directory) throws IOException {
+    return StoreFolders.entries(directory).stream()
+        .filter(
+            child -> MemberFolder.hasMember(child) || Files.exists(child.resolve("member/snap/db")))
+        .toList();
+  }
+
   /** Returns an entry that no first start has left before it wrote the identity. */
-  private static Optional<Path> remnant(Path directory) throws IOException {
+  static Optional<Path> remnant(Path directory) throws IOException {
     Path log = directory.resolve(DataDirectory.LOG);
     return Files.exists(log, LinkOption.NOFOLLOW_LINKS) && !isUnusedLog(log)
         ? Optional.of(log)
@@ -246,6 +267,7 @@ public final class MemberFiles {
    * cluster and the certificates stay, because they are older.
    */
   static void removeData(Path directory) throws IOException {
+    Files.deleteIfExists(directory.resolve(MemberDeletion.MARK));
     DatabasePlaceholder.delete(directory);
     // The identity before the data: without it the other files have no owner.
     Files.deleteIfExists(directory.resolve(DataDirectory.IDENTITY_FILE));

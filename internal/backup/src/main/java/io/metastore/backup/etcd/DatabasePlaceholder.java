@@ -2,12 +2,14 @@ package io.metastore.backup.etcd;
 
 import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.file.DurableFiles;
+import io.metastore.api.file.UnixFile;
 import io.metastore.backup.BackupException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -29,16 +31,40 @@ public final class DatabasePlaceholder {
       """
           .getBytes(StandardCharsets.US_ASCII);
 
+  // Earlier releases, and their script to-etcd.sh, take a folder with the other text for one
+  // without
+  // data. So this text must not begin like that one. It never changes either.
+  private static final byte[] TEXT_WITH_DATA =
+      """
+      This file is a placeholder. MetaStore keeps this member's data elsewhere in the folder "member".
+      For a backup, copy the whole folder of a stopped member, or run: metastore snapshot save
+      """
+          .getBytes(StandardCharsets.US_ASCII);
+
+  /** Place of the database within the folder {@code member}. */
+  private static final String IN_FOLDER = "snap/db";
+
   private DatabasePlaceholder() {}
 
-  /** Returns true if a data directory has a placeholder. */
+  /** Returns true if a data directory has the placeholder for data beside {@code member}. */
   public static boolean isIn(Path directory) {
-    return isOne(directory.resolve(EtcdDirectory.DATABASE));
+    return has(directory.resolve(EtcdDirectory.DATABASE), TEXT);
   }
 
-  private static boolean isOne(Path file) {
+  /**
+   * Returns true if a folder such as {@code member} has the placeholder for data in that folder.
+   */
+  public static boolean isWithData(Path folder) {
+    return has(folder.resolve(IN_FOLDER), TEXT_WITH_DATA);
+  }
+
+  static boolean isOne(Path file) {
+    return has(file, TEXT) || has(file, TEXT_WITH_DATA);
+  }
+
+  private static boolean has(Path file, byte[] text) {
     try {
-      return Files.size(file) == TEXT.length && Arrays.equals(Files.readAllBytes(file), TEXT);
+      return Files.size(file) == text.length && Arrays.equals(Files.readAllBytes(file), text);
     } catch (IOException e) {
       return false; // a file that cannot be read may be a database
     }
@@ -57,17 +83,7 @@ public final class DatabasePlaceholder {
       return;
     }
     if (!isIn(directory)) {
-      Path database = directory.resolve(EtcdDirectory.DATABASE);
-      // Written first, so that a full disk changes nothing.
-      Path prepared = directory.resolve("member-placeholder.tmp");
-      DurableFiles.write(prepared, TEXT);
-      if (occupied) {
-        moveAside(directory);
-      }
-      Path folder = ClosedFolders.create(database.resolveSibling(""));
-      DurableFiles.replace(prepared, database);
-      DurableFiles.syncName(folder);
-      DurableFiles.syncDirectory(directory);
+      replaceDatabase(directory, directory, TEXT, occupied);
     }
     if (!marked) {
       TakeoverMark.delete(directory);
@@ -76,13 +92,50 @@ public final class DatabasePlaceholder {
     }
   }
 
-  /** The database and its mark keep their old names too, so a crash leaves the sign of data. */
-  private static void moveAside(Path directory) throws IOException {
+  /**
+   * Does the same as {@link #write} for a member whose data are in the folder {@code member}. All
+   * files stay within that folder.
+   */
+  public static void writeWithData(Path directory) throws IOException {
+    boolean occupied = EtcdDirectory.hasDatabase(directory);
+    if (occupied && !TakeoverMark.holds(directory)) {
+      return;
+    }
+    Path member = directory.resolve("member");
+    if (!isWithData(member)) {
+      replaceDatabase(directory, member, TEXT_WITH_DATA, occupied);
+    }
+    TakeoverMark.delete(directory);
+  }
+
+  private static void replaceDatabase(Path directory, Path home, byte[] text, boolean occupied)
+      throws IOException {
+    Path database = directory.resolve(EtcdDirectory.DATABASE);
+    // Written first, so that a full disk changes nothing.
+    Path prepared = home.resolve("member-placeholder.tmp");
+    DurableFiles.write(prepared, text);
+    if (occupied) {
+      moveAside(directory, home);
+    }
+    Path folder = ClosedFolders.create(database.resolveSibling(""));
+    DurableFiles.replace(prepared, database);
+    DurableFiles.syncName(folder);
+    DurableFiles.syncDirectory(directory);
+    UnixFile.leaveToOwner(folder);
+    UnixFile.leaveToOwner(database);
+  }
+
+  /**
+   * The database and its mark keep their old names too, so a crash leaves the sign of data.
+   *
+   * @param home directory with the member's own files
+   */
+  private static void moveAside(Path directory, Path home) throws IOException {
     Path member = directory.resolve("member");
     Path database = directory.resolve(EtcdDirectory.DATABASE);
-    Path former = directory.resolve(FORMER_FILES);
-    for (int i = 2; isOther(former.resolve("snap/db"), database); i++) {
-      former = directory.resolve(FORMER_FILES + "-" + i);
+    Path former = home.resolve(FORMER_FILES);
+    for (int i = 2; isOther(former.resolve(IN_FOLDER), database); i++) {
+      former = home.resolve(FORMER_FILES + "-" + i);
     }
     Path kept = ClosedFolders.create(former.resolve("snap")).resolve("db");
     Path snap = member.resolve("snap");
@@ -92,6 +145,10 @@ public final class DatabasePlaceholder {
         Path target = former.resolve(member.relativize(entry));
         if (entry.endsWith(TakeoverMark.FILE)) {
           DurableFiles.write(target, Files.readAllBytes(entry));
+        } else if (home.equals(member) && !entry.startsWith(snap)) {
+          if (entry.endsWith("wal")) {
+            moveWal(entry, target);
+          }
         } else if (!entry.equals(snap) && !entry.equals(database)) {
           DurableFiles.rename(entry, target);
         }
@@ -109,15 +166,30 @@ public final class DatabasePlaceholder {
     }
   }
 
+  /** Moves only etcd's files, because the folder may be the member's {@code --wal-dir}. */
+  private static void moveWal(Path wal, Path target) throws IOException {
+    for (Path file : EtcdDirectory.walFiles(wal)) {
+      Files.move(
+          file,
+          ClosedFolders.create(target).resolve(file.getFileName()),
+          StandardCopyOption.REPLACE_EXISTING);
+    }
+    // That fails if the folder has other files, or is a disk of its own.
+    boolean unused = !Files.isSymbolicLink(wal) && wal.toFile().delete();
+  }
+
   private static boolean isOther(Path file, Path database) throws IOException {
     return Files.exists(file) && !Files.isSameFile(file, database);
   }
 
-  /** Removes the placeholder of a directory, if it has one. */
+  /** Removes the placeholder for the member's files in a directory, if there is one. */
   public static void delete(Path directory) throws IOException {
     if (isIn(directory)) {
       TakeoverMark.delete(directory);
       Files.delete(directory.resolve(EtcdDirectory.DATABASE));
+    }
+    if (isWithData(directory)) {
+      Files.delete(directory.resolve(IN_FOLDER));
     }
   }
 

@@ -41,12 +41,17 @@ public final class EtcdDirectory implements Closeable {
 
   /** Returns true if a directory has data of etcd, complete or not. */
   public static boolean isOne(Path directory) {
-    Path database = directory.resolve(DATABASE);
     // etcd lets only its own user into "member".
     Path member = directory.resolve("member");
-    return (Files.exists(database) && !DatabasePlaceholder.isIn(directory))
-        || Files.exists(directory.resolve(WAL))
+    return hasDatabase(directory)
+        || (Files.exists(directory.resolve(WAL)) && !DatabasePlaceholder.isWithData(member))
         || (Files.isDirectory(member) && !Files.isExecutable(member));
+  }
+
+  /** Returns true if a directory has etcd's database, and not a placeholder. */
+  public static boolean hasDatabase(Path directory) {
+    Path database = directory.resolve(DATABASE);
+    return Files.exists(database) && !DatabasePlaceholder.isOne(database);
   }
 
   /** Returns the folder of the log in a data directory, or another one if it has none. */

@@ -4,6 +4,7 @@ import io.metastore.api.Metastore;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.OutputRow;
 import io.metastore.tools.terminal.StandardStreams;
+import io.metastore.tools.terminal.StrayCharacters;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -90,7 +91,10 @@ final class UserCommand extends ClientCommand {
   /** Asks twice for a password on a terminal, or reads it from a pipe. */
   static String newPassword(StandardStreams streams, String user) throws IOException {
     if (!streams.isInteractive()) {
-      return StandardStreams.firstLine(streams.in());
+      String line = StandardStreams.firstLine(streams.in());
+      StrayCharacters.in(line)
+          .ifPresent(stray -> streams.err().println("metastore: the password includes " + stray));
+      return line;
     }
     Optional<String> password = streams.askPassword("Password for " + user);
     if (password.isEmpty()) {

@@ -1,0 +1,43 @@
+package io.metastore.tools.terminal;
+
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Characters that editors, pasting and environment files leave in a value, and that hardly anybody
+ * means. They stay part of the value, because data or a password may exist under it. Stateless.
+ */
+public final class StrayCharacters {
+  private static final Pattern INVISIBLE =
+      Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Z}\\u034F\\u2800\\u3164\\uFE00-\\uFE0F&&[^ \\t]]");
+  private static final Pattern COMMENT = Pattern.compile("(?s)(^#|\\h[#;]|(^|\\h)//\\h).*");
+  private static final Pattern QUOTE =
+      Pattern.compile("^[\"'`\\p{Pi}\\p{Pf}\\u201E]+|[\"'`\\p{Pi}\\p{Pf}]+$");
+
+  private StrayCharacters() {}
+
+  /** Returns the first such thing in a text, as a noun. It does not show the text. */
+  public static Optional<String> in(String text) {
+    Matcher invisible = INVISIBLE.matcher(text);
+    if (invisible.find()) {
+      return Optional.of(
+          text.charAt(invisible.start()) == '\r'
+              ? "a carriage return, as in a file from Windows"
+              : "the invisible character U+%04X".formatted(text.codePointAt(invisible.start())));
+    }
+    if (COMMENT.matcher(text).find()) {
+      return Optional.of("what looks like a comment");
+    }
+    if (!text.equals(text.strip())) {
+      return Optional.of("a space at its beginning or end");
+    }
+    return QUOTE.matcher(text).find() ? Optional.of("a quotation mark") : Optional.empty();
+  }
+
+  /** Returns a text as it was probably meant. */
+  public static String without(String text) {
+    String visible = INVISIBLE.matcher(COMMENT.matcher(text).replaceFirst("")).replaceAll("");
+    return QUOTE.matcher(visible.strip()).replaceAll("").strip();
+  }
+}

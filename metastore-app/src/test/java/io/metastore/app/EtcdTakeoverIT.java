@@ -166,16 +166,10 @@ final class EtcdTakeoverIT {
   }
 
   @Test
-  void underTheNameEtcdScriptsSeeDataButACopyOfThatFolderStartsNoEmptyMember() throws Exception {
-    Path home = Files.createDirectory(folder.resolve("home"));
-    try (ServerProcess server =
-        ServerProcess.launch(
-            List.of(Command.metastore("etcd")),
-            Map.of("METASTORE_JAVA_OPTS", ServerProcess.JAVA_OPTIONS),
-            home,
-            FreePorts.next())) {
-      server.awaitLine("grpc service status changed");
-    }
+  void aCopyOfOnlyThePlaceholderStartsNoEmptyMember() throws Exception {
+    etcdctl("snapshot", "restore", "saved.db", "--data-dir=home/data");
+    Path home = folder.resolve("home");
+    ServerProcess.start(home).kill();
     assertTrue(Files.isRegularFile(home.resolve("data/member/snap/db")));
     Files.move(
         home.resolve("data/member"),

@@ -117,6 +117,24 @@ final class FileOwnersIT {
   }
 
   @Test
+  void rootsFirstStartUnderTheNameEtcdLeavesAllToTheDirectorysUser() throws Exception {
+    succeed("install -d -o 4711 data logs");
+    try (ServerProcess server =
+        ServerProcess.launchAsEtcd(
+            folder,
+            FreePorts.next(),
+            "--auto-tls",
+            "--listen-metrics-urls=https://127.0.0.1:" + FreePorts.next(),
+            "--enable-log-rotation",
+            "--log-outputs=stderr,logs/etcd/etcd.log")) {
+      server.awaitLine("SERVING");
+      server.terminate();
+      assertEquals(0, server.exitCode());
+    }
+    assertEquals("", succeed("ls data/fixtures data/member/identity >&2 && find data logs ! -user 4711"));
+  }
+
+  @Test
   void aCopyForAnotherUserNeedsNothingOfItsClosedOriginal() throws Exception {
     succeed("mkdir original && ln -s original data");
     serve("", "022", "--wal-dir=data/wal");

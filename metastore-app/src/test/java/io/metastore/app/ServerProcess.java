@@ -165,6 +165,23 @@ public final class ServerProcess implements AutoCloseable {
     return launch(start, Map.of(), folder, clientPort, more.toArray(String[]::new));
   }
 
+  /** Starts this build under the name etcd, without waiting for it. */
+  static ServerProcess launchAsEtcd(Path folder, int clientPort, String... flags)
+      throws IOException {
+    return launchAsEtcd(Command.home(), folder, clientPort, flags);
+  }
+
+  /** Starts a distribution under the name etcd, without waiting for it. */
+  static ServerProcess launchAsEtcd(Path release, Path folder, int clientPort, String... flags)
+      throws IOException {
+    return launch(
+        List.of(release.resolve("bin/etcd").toString()),
+        Map.of("JAVA_HOME", System.getProperty("java.home"), "METASTORE_JAVA_OPTS", JAVA_OPTIONS),
+        folder,
+        clientPort,
+        flags);
+  }
+
   /** Starts a server by a command, without waiting for it. */
   static ServerProcess launch(
       List<String> start,

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 final class EtcdFlagsTest {
+  private static final int FLAGS_IN_A_ROW = 4;
   private static final String HEADER = "| flag of etcd's | accepted | otherwise |";
 
   private static final String FLAGS =
@@ -77,7 +78,14 @@ final class EtcdFlagsTest {
     for (EtcdFlags.Row row : EtcdFlags.table()) {
       flags.merge(treatment(row), names(row), (earlier, later) -> earlier + ", " + later);
     }
-    flags.forEach((treatment, names) -> expected.add("| " + names + " | " + treatment + " |"));
+    flags.forEach(
+        (treatment, joined) -> {
+          List<String> names = List.of(joined.split(", ", -1));
+          for (int i = 0; i < names.size(); i += FLAGS_IN_A_ROW) {
+            List<String> row = names.subList(i, Math.min(names.size(), i + FLAGS_IN_A_ROW));
+            expected.add("| " + String.join(", ", row) + " | " + treatment + " |");
+          }
+        });
     List<String> lines = Files.readAllLines(Path.of("../docs/reference/compatibility.md"));
     int from = lines.indexOf(HEADER);
     assertTrue(from >= 0, "no table begins with: " + HEADER);

@@ -1,0 +1,68 @@
+package io.metastore.app.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Values as environment files and editors leave them. */
+class StrayValuesTest {
+  @TempDir private Path folder;
+
+  private static List<String> warnings(String variable, String value) throws ConfigException {
+    return ServerConfig.of(Map.of(), Map.of(variable, value), Dialect.METASTORE)
+        .remarks()
+        .warnings();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "@ # SSD",
+        "\"@\"",
+        "'@'",
+        "@\r",
+        "\"@\"\r",
+        "@ ",
+        " @",
+        "@;",
+        "=@",
+        "\"@\" # SSD",
+        "@\t"
+      })
+  void aDataDirectoryIsRefusedOnlyBesideTheDataThatWereMeant(String form) throws Exception {
+    Path meant = folder.resolve("data");
+    String typed = form.replace("@", meant.toString());
+    assertTrue(warnings("ETCD_DATA_DIR", typed).toString().contains("is taken literally"));
+
+    Files.createFile(Files.createDirectories(meant.resolve("member")).resolve("identity"));
+
+    String refusal =
+        assertThrows(ConfigException.class, () -> warnings("ETCD_DATA_DIR", typed)).toString();
+    assertTrue(refusal.contains(meant + " has data"), refusal);
+  }
+
+  @Test
+  void aMemberThatHasDataUnderSuchANameStarts() throws Exception {
+    for (String name : List.of("data", "data # SSD")) {
+      Files.createFile(Files.createDirectory(folder.resolve(name)).resolve("identity"));
+    }
+    assertEquals(1, warnings("ETCD_DATA_DIR", folder + "/data # SSD").size());
+  }
+
+  @Test
+  void otherSettingsGetAWarningIfTheCharactersCount() throws Exception {
+    assertEquals(1, warnings("ETCD_INITIAL_CLUSTER_TOKEN", "shop\r").size());
+    assertEquals(1, warnings("ETCD_WAL_DIR", "${DISK}/wal").size());
+    assertEquals(List.of(), warnings("ETCD_LOG_OUTPUTS", "stderr,"));
+    assertEquals(List.of(), warnings("ETCD_DATA_DIR", folder + "/Ada's data#2"));
+  }
+}

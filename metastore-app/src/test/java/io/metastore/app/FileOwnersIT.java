@@ -131,7 +131,8 @@ final class FileOwnersIT {
       server.terminate();
       assertEquals(0, server.exitCode());
     }
-    assertEquals("", succeed("ls data/fixtures data/member/identity >&2 && find data logs ! -user 4711"));
+    assertEquals(
+        "", succeed("ls data/fixtures data/member/identity >&2 && find data logs ! -user 4711"));
   }
 
   @Test

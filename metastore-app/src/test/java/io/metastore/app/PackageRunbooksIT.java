@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Emergency commands of the manual, word for word, with the paths, the user and the umask of the
@@ -28,8 +28,15 @@ final class PackageRunbooksIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"as_root", "as_service", "backups_for_a_group"})
-  void theServiceRunsAfterEachProcedure(String scenario) throws Exception {
+  @CsvSource({
+    "restore, root",
+    "restore, service",
+    "salvage, root",
+    "last_member, root",
+    "lost_password, root",
+    "backups_for_a_group, root"
+  })
+  void theServiceRunsAfterEachProcedure(String scenario, String operator) throws Exception {
     Command trial = Command.run(folder, Map.of(), "sh", "-c", ALONE + "ip link set lo up");
     assumeTrue(trial.exitCode() == 0, "needs root and iproute2");
     save("save", "backup.md", "Save a snapshot", 0);
@@ -49,7 +56,8 @@ final class PackageRunbooksIT {
             "exec " + ALONE + "bash \"$0/packaging/debian/runbooks\" \"$@\"",
             Programs.CHECKOUT.toString(),
             Command.home().toString(),
-            scenario);
+            scenario,
+            operator);
 
     assertEquals(0, run.exitCode(), run::toString);
   }

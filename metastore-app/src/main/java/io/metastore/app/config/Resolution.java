@@ -190,7 +190,7 @@ final class Resolution {
     try {
       return setting.parser().parse(value.text());
     } catch (Refusal refusal) {
-      throw value.refuse(refusal.reason());
+      throw value.refuse(refusal.reason() + StrayValues.hint(setting, value.text()));
     }
   }
 

@@ -42,6 +42,20 @@ final class StrayValues {
     return warnings;
   }
 
+  /** Returns the end of a refusal that such characters have caused; otherwise the empty text. */
+  static String hint(Setting<?> setting, String text) {
+    Optional<String> stray = StrayCharacters.in(text);
+    if (stray.isEmpty() || text.isBlank()) {
+      return "";
+    }
+    try {
+      setting.parser().parse(StrayCharacters.without(text));
+      return "; the value includes " + stray.get();
+    } catch (Refusal e) {
+      return "";
+    }
+  }
+
   private static Optional<String> stray(String text) {
     if (UNEXPANDED.matcher(text).find()) {
       return Optional.of("a variable or a ~, which only a shell would replace");

@@ -24,7 +24,7 @@ final class DialectTest {
   void defaultsAreThoseOfEtcd() throws Exception {
     ServerConfig config = etcd(Map.of());
 
-    assertEquals(Path.of("default.etcd").toAbsolutePath(), config.member().dataDirectory());
+    assertEquals(Path.of("default.etcd").toAbsolutePath(), config.member().namedDirectory());
     assertEquals(
         List.of(URI.create("http://localhost:2379")), config.member().advertiseClientUrls());
     assertEquals(
@@ -39,7 +39,7 @@ final class DialectTest {
     ServerConfig config = etcd(Map.of("log-format", List.of(""), "data-dir", List.of("")));
 
     assertEquals(LogFormat.JSON, config.service().log().format());
-    assertEquals(Path.of("default.etcd").toAbsolutePath(), config.member().dataDirectory());
+    assertEquals(Path.of("default.etcd").toAbsolutePath(), config.member().namedDirectory());
   }
 
   @Test
@@ -52,7 +52,7 @@ final class DialectTest {
             Map.of("ETCD_DATA_DIR", "c", "METASTORE_LOG_LEVEL", "debug"),
             Dialect.ETCD);
 
-    assertEquals(Path.of("a.etcd").toAbsolutePath(), config.member().dataDirectory());
+    assertEquals(Path.of("a.etcd").toAbsolutePath(), config.member().namedDirectory());
     assertEquals(LogLevel.DEBUG, config.service().log().level());
     assertEquals(
         List.of(

@@ -36,7 +36,8 @@ class StrayValuesTest {
         "@;",
         "=@",
         "\"@\" # SSD",
-        "@\t"
+        "@\t",
+        "@\rETCD_NAME=n1"
       })
   void aDataDirectoryIsRefusedOnlyBesideTheDataThatWereMeant(String form) throws Exception {
     Path meant = folder.resolve("data");
@@ -56,6 +57,15 @@ class StrayValuesTest {
       Files.createFile(Files.createDirectory(folder.resolve(name)).resolve("identity"));
     }
     assertEquals(1, warnings("ETCD_DATA_DIR", folder + "/data # SSD").size());
+  }
+
+  @Test
+  void aRefusalNamesSuchACharacterIfItIsTheCause() {
+    String quoted = "\"http://127.0.0.1:2379\"";
+    String refusal =
+        assertThrows(ConfigException.class, () -> warnings("ETCD_LISTEN_CLIENT_URLS", quoted))
+            .toString();
+    assertTrue(refusal.endsWith("the value includes a quotation mark"), refusal);
   }
 
   @Test

@@ -37,7 +37,8 @@ public final class StrayCharacters {
 
   /** Returns a text as it was probably meant. */
   public static String without(String text) {
-    String visible = INVISIBLE.matcher(COMMENT.matcher(text).replaceFirst("")).replaceAll("");
+    String line = text.strip().lines().findFirst().orElse("");
+    String visible = INVISIBLE.matcher(COMMENT.matcher(line).replaceFirst("")).replaceAll("");
     return QUOTE.matcher(visible.strip()).replaceAll("").strip();
   }
 }

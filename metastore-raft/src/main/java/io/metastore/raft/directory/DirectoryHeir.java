@@ -1,5 +1,6 @@
 package io.metastore.raft.directory;
 
+import io.metastore.backup.etcd.DatabasePlaceholder;
 import io.metastore.api.file.UnixFile;
 import io.metastore.protocol.logging.LogLine;
 import java.io.IOException;
@@ -88,7 +89,8 @@ record DirectoryHeir(
       for (Path entry : MemberFiles.all(real)) {
         given += give(user, entry);
       }
-      if (real.endsWith(MemberFolder.NAME)) {
+      if (real.endsWith(MemberFolder.NAME) && DatabasePlaceholder.isWithData(real)) {
+        given += give(user, real.resolve("snap")) + give(user, real.resolve(MemberDeletion.MARK));
         // As with etcd, the member's own certificates are beside its folder.
         given += give(user, real.resolveSibling("fixtures"));
       }

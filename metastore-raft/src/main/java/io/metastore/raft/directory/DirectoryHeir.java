@@ -1,7 +1,7 @@
 package io.metastore.raft.directory;
 
-import io.metastore.backup.etcd.DatabasePlaceholder;
 import io.metastore.api.file.UnixFile;
+import io.metastore.backup.etcd.DatabasePlaceholder;
 import io.metastore.protocol.logging.LogLine;
 import java.io.IOException;
 import java.nio.file.Files;

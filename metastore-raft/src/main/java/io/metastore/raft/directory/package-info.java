@@ -6,8 +6,8 @@
  * other node can open it. A file of the directory is either replaced as a whole or checked when it
  * is read. So after a crash the next start either works or names the damaged file.
  *
- * <p>A directory can be moved or copied; a linked log has one owner ({@code LogOwner}). Under
- * the name etcd, the files are in the folder {@code member} ({@code MemberFolder}).
+ * <p>A directory can be moved or copied; a linked log has one owner ({@code LogOwner}). Under the
+ * name etcd, the files are in the folder {@code member} ({@code MemberFolder}).
  *
  * <p>The starting thread opens the directory. Each class says which threads use it afterwards. This
  * package may use {@code options} and {@code ratis.file}.

@@ -1,6 +1,7 @@
 package io.metastore.raft.directory;
 
 import io.metastore.api.file.UnixFile;
+import io.metastore.backup.etcd.DatabasePlaceholder;
 import io.metastore.protocol.logging.LogLine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,6 +38,9 @@ record DirectoryHeir(
     }
     Optional<UnixFile> heir =
         user(directory.resolve(DataDirectory.IDENTITY_FILE)).or(() -> user(directory));
+    if (directory.endsWith(MemberFolder.NAME) && Files.notExists(directory)) {
+      heir = user(directory.resolveSibling(""));
+    }
     return new DirectoryHeir(directory, real, heir, created, !DataDirectory.holdsMember(directory));
   }
 
@@ -84,6 +88,11 @@ record DirectoryHeir(
     if (isInPlace(real)) {
       for (Path entry : MemberFiles.all(real)) {
         given += give(user, entry);
+      }
+      if (real.endsWith(MemberFolder.NAME) && DatabasePlaceholder.isWithData(real)) {
+        given += give(user, real.resolve("snap")) + give(user, real.resolve(MemberDeletion.MARK));
+        // As with etcd, the member's own certificates are beside its folder.
+        given += give(user, real.resolveSibling("fixtures"));
       }
       // The heir could have pointed an older link to any folder of root.
       if (log != null

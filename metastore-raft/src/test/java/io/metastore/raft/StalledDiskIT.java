@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.raft.ratis.RatisMembership;
+import io.metastore.testkit.network.Link;
+import io.metastore.testkit.network.LinkFault;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,9 +27,14 @@ final class StalledDiskIT {
   private RaftNode leader;
   private final List<String> followers = new ArrayList<>();
   private final List<WatchedDisk.Call> writes = new ArrayList<>();
+  private final List<Link> proxies = new ArrayList<>();
 
   private void start(int voters) throws Exception {
     cluster = TestCluster.startWithLastingLeader(temp, "memory", voters);
+    findLeader(voters);
+  }
+
+  private void findLeader(int voters) throws Exception {
     cluster.awaitPublished();
     String name = cluster.leader();
     leader = (RaftNode) cluster.node(name);
@@ -40,6 +49,7 @@ final class StalledDiskIT {
   void close() {
     writes.forEach(WatchedDisk.Call::close);
     cluster.close();
+    proxies.forEach(Link::close);
   }
 
   private WatchedDisk.Call stall(WatchedDisk disk) throws InterruptedException {
@@ -91,6 +101,27 @@ final class StalledDiskIT {
     stall(leader.disks.log());
     assertLeaderStays();
     other.close();
+    assertLeaderIsReplaced();
+  }
+
+  @Test
+  void theLeaderIsReplacedAlthoughARoundTripTakesSeveralHeartbeats() throws Exception {
+    List<String> names = List.of("n1", "n2", "n3");
+    cluster =
+        TestCluster.behindProxies(temp, names, TestCluster.HEARTBEAT, TestCluster.LONG_ELECTION);
+    InetAddress host = InetAddress.getLoopbackAddress();
+    for (String name : names) {
+      proxies.add(
+          Link.open(
+              new InetSocketAddress(host, cluster.peerUrl(name).getPort()),
+              new InetSocketAddress(host, cluster.listenPort(name))));
+      cluster.start(name);
+    }
+    cluster.awaitReady();
+    findLeader(names.size());
+    proxies.forEach(
+        proxy -> proxy.setFault(new LinkFault.Delay(TestCluster.HEARTBEAT.multipliedBy(3))));
+    stall(leader.disks.log());
     assertLeaderIsReplaced();
   }
 

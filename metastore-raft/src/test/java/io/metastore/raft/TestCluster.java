@@ -101,8 +101,12 @@ public final class TestCluster implements AutoCloseable {
 
   /** Plans a cluster whose members need proxies at their peer URLs, and starts none. */
   static TestCluster behindProxies(Path directory, List<String> names, Duration heartbeat) {
-    TestCluster cluster =
-        new TestCluster(directory, "memory", heartbeat, heartbeat.multipliedBy(5));
+    return behindProxies(directory, names, heartbeat, heartbeat.multipliedBy(5));
+  }
+
+  static TestCluster behindProxies(
+      Path directory, List<String> names, Duration heartbeat, Duration election) {
+    TestCluster cluster = new TestCluster(directory, "memory", heartbeat, election);
     names.forEach(name -> cluster.ports.put(name, FreePorts.next()));
     names.forEach(name -> cluster.proxiedPorts.put(name, FreePorts.next()));
     return cluster;

@@ -130,8 +130,7 @@ public final class Failover {
   private Optional<Duration> preVote(
       RaftServer.Division division, List<RequestVoteRequestProto> asked, long eachNanos)
       throws IOException, InterruptedException {
-    // Two round trips: each voter tries the leader, too.
-    Duration answerMax = peers.settings().heartbeatInterval().multipliedBy(2);
+    Duration answerMax = detector.answerMax();
     // A silent member costs a turn, as one that comes before this one does.
     PreVoteTally tally =
         PreVoteTally.of(

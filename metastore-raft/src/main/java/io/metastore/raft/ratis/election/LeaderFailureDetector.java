@@ -99,9 +99,17 @@ public final class LeaderFailureDetector {
    */
   Optional<Duration> syncTime(WatchedDisk disk) throws IOException {
     long timeoutMillis = peers.division().properties().minRpcTimeoutMs();
-    // The pause between two pre-votes, and the time for their answers.
-    return disk.recentProbe(peers.settings().heartbeatInterval().multipliedBy(3))
+    // The time for the answers to a pre-vote, and the pause before the next one.
+    return disk.recentProbe(answerMax().plus(peers.settings().heartbeatInterval()))
         .filter(took -> took.toMillis() < timeoutMillis);
+  }
+
+  /**
+   * Returns the time for the answers to a pre-vote. A round trip may last several heartbeats, and
+   * no timeout replaces a stalled leader if the answers are always late.
+   */
+  Duration answerMax() throws IOException {
+    return Duration.ofMillis(peers.division().properties().minRpcTimeoutMs()).dividedBy(2);
   }
 
   /** Returns true if the leader is gone now. Blocks for two heartbeat intervals at most. */

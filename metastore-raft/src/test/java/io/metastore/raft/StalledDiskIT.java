@@ -2,6 +2,7 @@ package io.metastore.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.raft.ratis.RatisMembership;
@@ -123,6 +124,22 @@ final class StalledDiskIT {
         proxy -> proxy.setFault(new LinkFault.Delay(TestCluster.HEARTBEAT.multipliedBy(3))));
     stall(leader.disks.log());
     assertLeaderIsReplaced();
+  }
+
+  @Test
+  void followersWhoseDisksHaveJustStalledBearAStallOfTheLeaderForAWhile() throws Exception {
+    start(3);
+    for (String name : followers) {
+      stall(((RaftNode) cluster.node(name)).disks.log()).close();
+    }
+    for (String name : followers) {
+      TestCluster.until("it works again", ((RaftNode) cluster.node(name)).disks::work);
+    }
+    long before = System.nanoTime();
+    stall(leader.disks.log());
+    assertLeaderIsReplaced();
+    // One timeout until the stall is noticed, and three of patience.
+    assertTrue(System.nanoTime() - before > TestCluster.LONG_ELECTION.multipliedBy(4).toNanos());
   }
 
   /** Restarts a follower with a store that commits only while the gate is open, and elects it. */

@@ -51,7 +51,7 @@ public record Diagnosis(String cause, String remedy) {
   public static Diagnosis noLeader() {
     return new Diagnosis(
         "The cluster has no leader",
-        "An election takes a few seconds. If this lasts, check the network between the members.");
+        "An election takes a few seconds. If this lasts, check the members' network and disks.");
   }
 
   /**

@@ -46,6 +46,8 @@ public final class WatchedDisk {
   /** Looks without a slow call after which a disk works again. */
   private static final int LOOKS_UNTIL_WELL = 2 * LOOKS_IN_LIMIT;
 
+  private static final int LOOKS_REMEMBERED = 60 * LOOKS_IN_LIMIT;
+
   /** A write is slow if it outlasts two such pauses. A pause of the process could fill one. */
   private static final Duration SLOW_STEP = Duration.ofMillis(10);
 
@@ -86,7 +88,7 @@ public final class WatchedDisk {
   private volatile @Nullable Long stalledSince;
   private volatile @Nullable Call blocking;
   private volatile SlowLooks slowLooks = SlowLooks.NONE;
-  private int looksWithoutSlowCall;
+  private volatile int looksWithoutSlowCall = LOOKS_REMEMBERED;
 
   /**
    * Creates a disk without calls.
@@ -145,7 +147,11 @@ public final class WatchedDisk {
         stalledSince = slow.startNanos;
         return Change.STALLS;
       }
-    } else if (stalledSince != null && ++looksWithoutSlowCall == LOOKS_UNTIL_WELL) {
+      return Change.NONE;
+    }
+    int looks = Math.min(looksWithoutSlowCall + 1, LOOKS_REMEMBERED);
+    looksWithoutSlowCall = looks;
+    if (looks == LOOKS_UNTIL_WELL) {
       stalledSince = null;
       return Change.WORKS_AGAIN;
     }
@@ -229,6 +235,11 @@ public final class WatchedDisk {
   /** Returns true from the time when the disk stalls until it works again. */
   public boolean isStalled() {
     return stalledSince != null;
+  }
+
+  /** Returns true if the disk has stalled within about a minute. */
+  public boolean hasStalledRecently() {
+    return looksWithoutSlowCall < LOOKS_REMEMBERED;
   }
 
   /** Returns true while the call runs that the last look has found to be too slow. */

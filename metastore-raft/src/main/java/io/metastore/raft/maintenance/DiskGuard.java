@@ -29,8 +29,8 @@ public final class DiskGuard {
    */
   private static final Duration STALL_MIN = Duration.ofSeconds(1);
 
-  /** A leader that has stalled for so many limits has found no successor. */
-  private static final int WARNING_LIMITS = 8;
+  /** A leader whose one call has stalled for so many looks has found no successor. */
+  private static final int WARNING_LOOKS = 7 * WatchedDisk.LOOKS_IN_LIMIT;
 
   private final String name;
   private final Duration limit;
@@ -39,7 +39,8 @@ public final class DiskGuard {
   private final DiskHandover handover;
   private final Set<WatchedDisk> probed = new HashSet<>();
   private long lastLook = System.nanoTime();
-  private long warnedTerm;
+  // Looks in a row that have found a call which stalls a disk.
+  private long blockedLooks;
   private long appliedIndex;
   // Open while the store applies none of the committed entries.
   private WatchedDisk.@Nullable Call standstill;
@@ -78,6 +79,7 @@ public final class DiskGuard {
     parts.disks().log().lookForSlowWrite();
     ConsensusStatus status = parts.log().status();
     watchCommitStage(status);
+    blockedLooks = parts.disks().isBlocked() ? blockedLooks + 1 : 0;
     if (status.isLeader()) {
       handover.consider(limit);
       warnOfStaying(status.term());
@@ -108,11 +110,7 @@ public final class DiskGuard {
   }
 
   private void warnOfStaying(long term) {
-    Duration patience = limit.multipliedBy(WARNING_LIMITS);
-    if (term != warnedTerm
-        && parts.disks().all().stream()
-            .anyMatch(disk -> disk.isBlocked() && disk.stalledFor().compareTo(patience) > 0)) {
-      warnedTerm = term;
+    if (blockedLooks == WARNING_LOOKS) {
       LogLine.warn(LOG)
           .asEvent()
           .addKeyValue("name", name)

@@ -39,6 +39,9 @@ final class WatchedDiskTest {
     assertEquals(List.of(Change.WORKS_AGAIN), looks(disk, 100));
     assertFalse(disk.isStalled());
     assertTrue(disk.trouble().isEmpty());
+    assertTrue(disk.hasStalledRecently());
+    assertEquals(List.of(), looks(disk, 60 * WatchedDisk.LOOKS_IN_LIMIT));
+    assertFalse(disk.hasStalledRecently());
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.metastore.api.host.Backoff;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.MemberIds;
+import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.raft.ratis.election.LeaderFailureDetector.Absence;
 import io.metastore.raft.ratis.peer.Peers;
 import io.metastore.raft.ratis.peer.RatisIds;
@@ -45,6 +46,9 @@ public final class Failover {
 
   /** Syncs from a member's pre-vote until the others get its request, with a margin. */
   private static final int SYNCS_IN_TURN = 4;
+
+  /** Election timeouts for which a follower bears a stall, if its own disk has just had one. */
+  private static final int PATIENCE_TIMEOUTS = 3;
 
   private final Peers peers;
   private final LeaderFailureDetector detector;
@@ -117,6 +121,13 @@ public final class Failover {
         || store.isEmpty()
         || division.getInfo().getLastAppliedIndex()
             < division.getRaftLog().getLastCommittedIndex()) {
+      return Optional.empty();
+    }
+    // If all disks stall now and then, an election takes longer than the stall that it ends.
+    long patience =
+        PATIENCE_TIMEOUTS * division.properties().minRpcTimeout().toLong(TimeUnit.NANOSECONDS);
+    if (peers.settings().disks().all().stream().anyMatch(WatchedDisk::hasStalledRecently)
+        && System.nanoTime() - absence.sinceNanos() < patience) {
       return Optional.empty();
     }
     return preVote(

@@ -72,7 +72,7 @@ public final class Incarnation {
   private volatile IncarnationState written = IncarnationState.getDefaultInstance();
   // The one write for which handshakes wait.
   private final AtomicReference<CompletableFuture<Void>> saving =
-      new AtomicReference<>(CompletableFuture.completedFuture(null));
+      new AtomicReference<>(CompletableFuture.allOf());
   private volatile boolean beganBlank;
   // Changes once.
   private volatile boolean forked;
@@ -264,7 +264,8 @@ public final class Incarnation {
   /** Waits a moment for the disk. Begins a write unless one is under way. */
   private void awaitSaving() throws IOException {
     CompletableFuture<Void> next = new CompletableFuture<>();
-    if (saving.updateAndGet(last -> last.isDone() ? next : last).equals(next)) {
+    CompletableFuture<Void> last = saving.get();
+    if (last.isDone() && saving.compareAndSet(last, next)) {
       saver.execute(() -> save(next));
     }
     try {

@@ -84,7 +84,12 @@ record GivenKeys(@Nullable TlsSource source, String problem) {
 
   private static TlsMaterial material(SSLContext context, PeerCheck check) {
     return new TlsMaterial(
-        new ConfinedContext(context), check, Map.of(), Map.of(), Instant.MAX, new Flaws());
+        new ConfinedContext(context),
+        check,
+        Map.of(),
+        AuthorityExpiry.none(),
+        Instant.MAX,
+        new Flaws());
   }
 
   private static boolean hasKey(X509ExtendedKeyManager keys) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Check of the certificate of the other side: first by the JDK (signatures, validity, purpose and,
- * for servers, the host name), then against the revocations and the allowed names. Immutable.
+ * for servers, the host name), then against the revocations and the allowed names. Thread-safe.
  */
 final class PeerCheck extends X509ExtendedTrustManager {
   /** Call of the JDK's check. */
@@ -39,16 +39,27 @@ final class PeerCheck extends X509ExtendedTrustManager {
   private final X509ExtendedTrustManager jdk;
   private final List<X509CRL> revocations;
   private final TrustOptions rules;
+  private final AuthorityExpiry authorities;
+
+  PeerCheck(X509ExtendedTrustManager jdk, List<X509CRL> revocations, TrustOptions rules) {
+    this(jdk, revocations, rules, AuthorityExpiry.none());
+  }
 
   /**
    * Creates a check.
    *
    * @param jdk check of the JDK with the trusted authorities
+   * @param authorities learns of each accepted certificate
    */
-  PeerCheck(X509ExtendedTrustManager jdk, List<X509CRL> revocations, TrustOptions rules) {
+  PeerCheck(
+      X509ExtendedTrustManager jdk,
+      List<X509CRL> revocations,
+      TrustOptions rules,
+      AuthorityExpiry authorities) {
     this.jdk = jdk;
     this.revocations = List.copyOf(revocations);
     this.rules = rules;
+    this.authorities = authorities;
   }
 
   private void check(X509Certificate[] chain, JdkCheck check) throws CertificateException {
@@ -72,6 +83,7 @@ final class PeerCheck extends X509ExtendedTrustManager {
       }
     }
     checkNames(chain[0]);
+    authorities.noteUse(List.of(chain));
   }
 
   /** Returns true if a certificate is refused because it is in one of the lists of revoked ones. */

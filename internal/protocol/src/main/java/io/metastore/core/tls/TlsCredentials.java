@@ -161,6 +161,7 @@ public final class TlsCredentials implements AutoCloseable {
         next.flaws().requireNoneBut(known);
       }
       used = contents;
+      next.authorityExpiry().inherit(material.authorityExpiry());
       material = next;
       warnOfFlaws(known);
       nextWarning = Instant.MIN;
@@ -242,12 +243,10 @@ public final class TlsCredentials implements AutoCloseable {
     if (now.isBefore(nextWarning)) {
       return;
     }
-    nextWarning = now.plus(Duration.ofDays(1));
     material.expiries().forEach((file, end) -> warnOfExpiry(purpose, file, end, now));
     if (serves) {
-      // A client often trusts the many authorities of its system, and uses one of them.
       String trusted = purpose + Diagnosis.OF_AUTHORITY;
-      material.authorityExpiries().forEach((file, end) -> warnOfExpiry(trusted, file, end, now));
+      authorityExpiries().forEach((file, end) -> warnOfExpiry(trusted, file, end, now));
     }
   }
 
@@ -255,6 +254,9 @@ public final class TlsCredentials implements AutoCloseable {
     Duration left = Duration.between(now, end);
     if (left.compareTo(WARNING_TIME) >= 0) {
       return;
+    }
+    if (!nextWarning.isAfter(now)) {
+      nextWarning = now.plus(Duration.ofDays(1));
     }
     if (!left.isNegative() && end.isBefore(nextWarning)) {
       nextWarning = end;
@@ -311,7 +313,7 @@ public final class TlsCredentials implements AutoCloseable {
 
   /** Returns the end of the validity of the trusted authority that matters next, by its file. */
   public Map<Path, Instant> authorityExpiries() {
-    return material.authorityExpiries();
+    return material.authorityExpiry().next(clock.instant());
   }
 
   /** Stops reading the files. Connections are not affected. */

@@ -8,7 +8,6 @@ import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * @param context factory of connections
  * @param check check of the certificate of the other side
  * @param expiries end of the validity of each certificate of this process, by file
- * @param authorityExpiries end of the validity of the trusted authority that matters next, by file
+ * @param authorityExpiry knows which of the trusted authorities are in use
  * @param trustChange time at which a trusted authority expires, so that the files must be read anew
  * @param flaws what is wrong with the files although they can be used
  */
@@ -35,7 +34,7 @@ record TlsMaterial(
     SSLContext context,
     PeerCheck check,
     Map<Path, Instant> expiries,
-    Map<Path, Instant> authorityExpiries,
+    AuthorityExpiry authorityExpiry,
     Instant trustChange,
     Flaws flaws) {
   /**
@@ -58,7 +57,7 @@ record TlsMaterial(
     }
     Flaws flaws = new Flaws();
     OwnKeys keys = OwnKeys.none();
-    List<X509Certificate> own = new ArrayList<>();
+    List<List<X509Certificate>> own = List.of();
     if (options.identity().isPresent()) {
       OwnCertificate server = OwnCertificate.read(options.identity().get(), contents, now, flaws);
       OwnCertificate client = server;
@@ -67,8 +66,7 @@ record TlsMaterial(
       }
       expiries.put(client.file(), client.expiry());
       expiries.put(server.file(), server.expiry());
-      own.addAll(server.chain());
-      own.addAll(client.chain());
+      own = List.of(server.chain(), client.chain());
       keys = OwnKeys.of(server, client);
       X509Certificate shown = server.chain().getFirst();
       // The names of an adapted certificate are unknown.
@@ -81,12 +79,12 @@ record TlsMaterial(
     }
     TrustOptions trust = options.trust();
     List<X509Certificate> authorities = List.of();
-    Map<Path, Instant> authorityExpiries = Map.of();
+    AuthorityExpiry authorityExpiry = AuthorityExpiry.none();
     if (trust.authorities().isPresent()) {
       Path file = trust.authorities().get();
       List<X509Certificate> listed = Certificates.readAuthorities(file, contents, flaws);
       authorities = unexpired(file, listed, now, flaws);
-      authorityExpiries = AuthorityExpiry.of(file, listed, own, now);
+      authorityExpiry = new AuthorityExpiry(file, listed, own);
     }
     List<X509CRL> revocations = List.of();
     if (trust.revocations().isPresent()) {
@@ -96,12 +94,13 @@ record TlsMaterial(
         trust.authorities().isPresent() || trust.verified() == TrustOptions.Verified.NONE;
     try {
       PeerCheck check =
-          new PeerCheck(jdkCheck(usesOwnList ? authorities : null), revocations, trust);
+          new PeerCheck(
+              jdkCheck(usesOwnList ? authorities : null), revocations, trust, authorityExpiry);
       return new TlsMaterial(
           new ConfinedContext(context(keys, check)),
           check,
           expiries,
-          authorityExpiries,
+          authorityExpiry,
           Certificates.earliestExpiry(authorities),
           flaws);
     } catch (GeneralSecurityException | IOException e) {

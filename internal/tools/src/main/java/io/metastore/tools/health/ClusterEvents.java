@@ -27,8 +27,8 @@ public record ClusterEvents(List<Event> events, boolean more, List<Gap> missing)
   private static final Pattern ID = Pattern.compile("(?<![\\w/.-])\\p{XDigit}{8,16}(?![\\w/.-])");
 
   /** The two lines that have their fields in the message. */
-  private static final Pattern INLINE_FIELDS =
-      Pattern.compile("(leader lost|member answers again) name=.* (leader|member)=(\\w+)");
+  private static final Pattern INLINE =
+      Pattern.compile("(?s)^(leader lost|member answers again) name=.* (leader|member)=(.*)");
 
   /**
    * What a member has logged.
@@ -39,7 +39,7 @@ public record ClusterEvents(List<Event> events, boolean more, List<Gap> missing)
       Instant time, String member, String severity, String reason, Map<String, String> details) {
     /** Returns the event in sentences. */
     public String description() {
-      return EventSentences.of(member, reason, details);
+      return EventSentences.of(member, INLINE.matcher(reason).replaceFirst("$1"), details);
     }
   }
 
@@ -93,9 +93,8 @@ public record ClusterEvents(List<Event> events, boolean more, List<Gap> missing)
       details.put(detail.getKey(), isId ? detail.getValue() : named(detail.getValue(), names));
     }
     String reason = event.getText();
-    Matcher inline = INLINE_FIELDS.matcher(reason);
+    Matcher inline = INLINE.matcher(reason);
     if (inline.matches()) {
-      reason = inline.group(1);
       details.put(inline.group(2), named(inline.group(3), names));
     }
     String severity =

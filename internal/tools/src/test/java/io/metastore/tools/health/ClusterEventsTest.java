@@ -82,6 +82,12 @@ class ClusterEventsTest {
         shown.details());
   }
 
+  @Test
+  void theReasonKeepsTheFieldsThatItHadInEarlierReleases() {
+    events("n1", 0xa1).addEventsBuilder().setText("leader lost name=n1 leader=00000000000000a1");
+    assertEquals("leader lost name=n1 leader=n1", merged(0, 1).events().getFirst().reason());
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -229,7 +229,7 @@ final class Lifecycle {
 
   private void recordEnd() {
     if (begun) {
-      LastRun.end(directory, outcome.isCompletedExceptionally() || closing.hangs());
+      LastRun.end(directory, outcome.isCompletedExceptionally() || closing.hasFailed());
     }
   }
 

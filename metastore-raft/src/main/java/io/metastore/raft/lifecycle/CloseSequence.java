@@ -97,6 +97,11 @@ public final class CloseSequence {
     run().ifPresent(cause::addSuppressed);
   }
 
+  /** Returns true if a step has failed or hung so far. */
+  public boolean hasFailed() {
+    return firstFailure != null;
+  }
+
   /** Returns true if a step has missed its deadline. */
   public boolean hangs() {
     return hangs;

@@ -3,6 +3,7 @@ package io.metastore.raft.embedded;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -75,6 +76,31 @@ class EmbeddedEventsIT {
       assertEquals(List.of("member started"), startsAndStops(calm));
       assertTrue(events(troubled).toString().contains("the last run ended with a failure"));
       assertFalse(events(troubled).toString().contains("top-secret"));
+    }
+  }
+
+  @Test
+  void aStopWhoseFlushFailsIsNotCalledOrderly() throws Exception {
+    AtomicBoolean failing = new AtomicBoolean();
+    Runnable flush =
+        () -> {
+          if (failing.get()) {
+            throw new StorageException("cannot flush");
+          }
+        };
+    var engine = new HookedProvider("memory", commit -> {}, flush);
+    NodeOptions options = Nodes.options(temp.resolve("data"), engine, FreePorts.next());
+    Node first = Node.start(options);
+    Nodes.get(first.ready());
+    PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
+    Nodes.get(first.store().put(put, Nodes.TIMEOUT));
+    failing.set(true);
+    assertThrows(IllegalStateException.class, first::close);
+    failing.set(false);
+    try (Node second = Node.start(options)) {
+      PeerRequest all = PeerRequest.newBuilder().setEventsMax(EventLog.EVENTS_MAX).build();
+      String events = Nodes.get(second.report().answer(all)).getEvents().toString();
+      assertTrue(events.contains("the last run ended with a failure"), events);
     }
   }
 }

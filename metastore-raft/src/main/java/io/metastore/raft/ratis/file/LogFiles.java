@@ -50,8 +50,10 @@ public final class LogFiles {
   /** First half of our group ids, which distinguishes them from those of other programs. */
   private static final long GROUP_ID_PREFIX = 0x6d65746173746f72L;
 
+  /** Folder with the segments, in the folder of a cluster's log. */
+  public static final String CURRENT = "current";
+
   // Names of Ratis' files.
-  static final String CURRENT = "current";
   static final String META = "raft-meta";
   static final String CONFIGURATION = "raft-meta.conf";
 

@@ -8,9 +8,9 @@ import io.metastore.core.message.OverviewRequest;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.protocol.text.JsonText;
 import io.metastore.tools.health.ClusterFindings;
-import io.metastore.tools.health.ClusterState;
 import io.metastore.tools.health.Finding;
 import io.metastore.tools.health.MemberState;
+import io.metastore.tools.health.ObservedCluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -29,7 +29,7 @@ final class ClusterResource {
   }
 
   private static void write(JsonGenerator json, ClusterReport report) throws IOException {
-    ClusterState cluster = ClusterState.of(report);
+    ObservedCluster cluster = ObservedCluster.of(report);
     ClusterFindings findings = new ClusterFindings(cluster, false, List.of());
     json.writeStringField("reporter", ResponseJson.id(cluster.reporter()));
     json.writeStringField("health", findings.level().name().toLowerCase(Locale.ROOT));

@@ -19,7 +19,7 @@ import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.Node;
 import io.metastore.raft.StoreStatistics;
 import io.metastore.tools.health.ClusterFindings;
-import io.metastore.tools.health.ClusterState;
+import io.metastore.tools.health.ObservedCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -137,7 +137,7 @@ record NodeOverview(Node node) implements OverviewSource {
                     LOG.debug("the releases of the members are unknown", failure);
                     return;
                   }
-                  new ClusterFindings(ClusterState.of(report), false, List.of())
+                  new ClusterFindings(ObservedCluster.of(report), false, List.of())
                       .mixedVersions()
                       .ifPresent(
                           mixed ->

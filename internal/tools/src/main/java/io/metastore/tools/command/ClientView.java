@@ -13,12 +13,12 @@ import io.metastore.core.message.MemberReport;
 import io.metastore.protocol.Diagnosis;
 import io.metastore.protocol.Obstacle;
 import io.metastore.tools.context.RepeatedEndpoints;
-import io.metastore.tools.health.ClusterState;
 import io.metastore.tools.health.Finding;
 import io.metastore.tools.health.Finding.Severity;
 import io.metastore.tools.health.MemberState;
 import io.metastore.tools.health.MemberState.Contact;
 import io.metastore.tools.health.MemberState.UrlFailure;
+import io.metastore.tools.health.ObservedCluster;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,10 +45,10 @@ record ClientView(
   /** Answers that are no further apart count as simultaneous. */
   private static final Duration MOMENT = Duration.ofSeconds(1);
 
-  ClusterState state() {
+  ObservedCluster state() {
     return members.isEmpty()
-        ? ClusterState.of(report())
-        : new ClusterState(
+        ? ObservedCluster.of(report())
+        : new ObservedCluster(
             report().getReporter(), members.keySet().stream().map(this::of).toList());
   }
 
@@ -68,7 +68,7 @@ record ClientView(
   private MemberState of(ClusterMember member) {
     Entry.Builder entry = reported(member.id()).orElse(Entry.getDefaultInstance()).toBuilder();
     entry.setMember(message(member));
-    long committed = Math.max(ClusterState.committed(report()), committedWithin(null));
+    long committed = Math.max(ObservedCluster.committed(report()), committedWithin(null));
     UrlFailure failure = null;
     if (members.get(member) instanceof StatusReport.Failed(MetastoreException e)) {
       boolean named = member.clientUrls().stream().anyMatch(endpoints::contains);

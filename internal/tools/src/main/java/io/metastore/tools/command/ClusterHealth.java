@@ -4,10 +4,10 @@ import io.metastore.api.ClusterMember;
 import io.metastore.protocol.Diagnosis;
 import io.metastore.tools.health.ClusterFindings;
 import io.metastore.tools.health.ClusterFindings.Level;
-import io.metastore.tools.health.ClusterState;
 import io.metastore.tools.health.Finding;
 import io.metastore.tools.health.Finding.Severity;
 import io.metastore.tools.health.MemberState;
+import io.metastore.tools.health.ObservedCluster;
 import io.metastore.tools.terminal.CommandOutput;
 import io.metastore.tools.terminal.OutputRow;
 import io.metastore.tools.terminal.TextStyle;
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /** The {@link ClusterFindings} as a command shows them. Precautions are among the notes. */
 final class ClusterHealth {
-  private final ClusterState cluster;
+  private final ObservedCluster cluster;
   private final boolean serves;
   private final ClusterFindings findings;
 

@@ -17,8 +17,8 @@ import io.metastore.protocol.Diagnosis;
 import io.metastore.protocol.Obstacle;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.health.ClusterFindings;
-import io.metastore.tools.health.ClusterState;
 import io.metastore.tools.health.MemberState.Contact;
+import io.metastore.tools.health.ObservedCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -91,7 +91,7 @@ record ClusterSurvey(Metastore store, OverviewClient overview, ConnectOptions op
   }
 
   /** A member that has answered the command, but not the later report, may have failed between. */
-  private static boolean disagrees(ClusterState cluster) {
+  private static boolean disagrees(ObservedCluster cluster) {
     return cluster.members().stream()
         .anyMatch(each -> each.answers() && each.contact() != Contact.UP && !each.isReplica());
   }
@@ -171,7 +171,7 @@ record ClusterSurvey(Metastore store, OverviewClient overview, ConnectOptions op
 
   /** Returns nothing if the findings have the cause: no leader, or an alarm. */
   private static List<Diagnosis> whyNoRead(MetastoreException e, ClientView view) {
-    ClusterState cluster = view.state();
+    ObservedCluster cluster = view.state();
     boolean alarm = cluster.alarms().stream().anyMatch(one -> one.getAlarm() == AlarmType.CORRUPT);
     if (!cluster.knowsLeader() || (alarm && e.code() == ErrorCode.CORRUPT)) {
       return List.of();

@@ -30,7 +30,7 @@ public final class ClusterFindings {
     CRITICAL
   }
 
-  final ClusterState cluster;
+  final ObservedCluster cluster;
   final List<AlarmMember> alarms;
   final @Nullable MemberState leader;
   private final boolean serves;
@@ -42,7 +42,7 @@ public final class ClusterFindings {
    * @param serves true if a read has shown that there is a leader, which may not have answered
    * @param own what a command has found about its endpoints
    */
-  public ClusterFindings(ClusterState cluster, boolean serves, List<Finding> own) {
+  public ClusterFindings(ObservedCluster cluster, boolean serves, List<Finding> own) {
     this.cluster = cluster;
     this.serves = serves;
     alarms = cluster.alarms();

@@ -33,7 +33,7 @@ final class ClusterFindingsTest {
   }
 
   private static ClusterFindings judge(ClusterReport.Builder cluster) {
-    return new ClusterFindings(ClusterState.of(cluster.build()), false, List.of());
+    return new ClusterFindings(ObservedCluster.of(cluster.build()), false, List.of());
   }
 
   private static List<String> summaries(ClusterReport.Builder cluster) {

@@ -16,14 +16,14 @@ import java.util.regex.Pattern;
  *
  * @param reporter the member that has asked the others; 0 if none has, as in etcd
  */
-public record ClusterState(long reporter, List<MemberState> members) {
+public record ObservedCluster(long reporter, List<MemberState> members) {
   private static final Pattern ALARM =
       Pattern.compile("(?:memberID:\\s*(\\d+)\\s+)?alarm:\\s*(NOSPACE|CORRUPT)");
 
   /** Returns the state that one member has collected. */
-  public static ClusterState of(ClusterReport report) {
+  public static ObservedCluster of(ClusterReport report) {
     long committed = committed(report);
-    return new ClusterState(
+    return new ObservedCluster(
         report.getReporter(),
         report.getMembersList().stream()
             .map(each -> new MemberState(each, contact(each), committed, null))
@@ -68,7 +68,7 @@ public record ClusterState(long reporter, List<MemberState> members) {
 
   /** Returns false if a voter is without its leader, or the list lacks the URLs of a server. */
   public boolean isSettled() {
-    return knowsLeader() && members.stream().noneMatch(ClusterState::isUnsettled);
+    return knowsLeader() && members.stream().noneMatch(ObservedCluster::isUnsettled);
   }
 
   private static boolean isUnsettled(MemberState one) {

@@ -6,6 +6,7 @@
 // The former names of the services are deprecated, and the modules of an export are built later.
 @SuppressWarnings({"deprecation", "module"})
 module io.metastore.api {
+  requires static java.management;
   requires static org.jspecify;
 
   exports io.metastore.api;

@@ -4,7 +4,6 @@ import io.metastore.api.host.LastingLog;
 import io.metastore.api.host.RenewedLease;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -37,6 +36,9 @@ final class Candidature {
 
   /** Time for which the close of the store waits for an answer to the revocation. */
   private static final long REVOCATION_NANOS = 1_000_000_000;
+
+  /** The same for the close of a candidate that has no limit. */
+  private static final long LAST_STEP_NANOS = 10_000_000_000L;
 
   /** Time for a callback that has asked for the end itself, until it is interrupted. */
   private static final long OWN_RETURN_NANOS = 500_000_000;
@@ -189,7 +191,7 @@ final class Candidature {
     try {
       while (!stopped.await(LOOK_NANOS, TimeUnit.NANOSECONDS)) {
         long waited = System.nanoTime() - askedNanos;
-        if (isOwnerEndingTheJvm()) {
+        if (Deadlocks.isInExit(owner.getStackTrace())) {
           giveUp(Level.INFO, "has called System.exit");
           return;
         } else if (limit != null && waited >= Arguments.timeoutNanos(limit)) {
@@ -211,15 +213,6 @@ final class Candidature {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-  }
-
-  /** That call waits for the shutdown hooks, and never returns. So no hook may wait for it. */
-  private boolean isOwnerEndingTheJvm() {
-    return Arrays.stream(owner.getStackTrace())
-        .anyMatch(
-            frame ->
-                frame.getClassName().equals(Runtime.class.getName())
-                    && frame.getMethodName().equals("exit"));
   }
 
   private void giveUp(Level level, String reason) {
@@ -266,7 +259,29 @@ final class Candidature {
 
   /** Asks for the end, and waits for it up to the limit. */
   void end() {
-    endWithin(limitNanos(Long.MAX_VALUE));
+    if (limit == null && !isOwner()) {
+      Background.despiteInterrupt(this::endUnlessDeadlocked);
+    } else {
+      endWithin(limitNanos(0));
+    }
+  }
+
+  private void endUnlessDeadlocked() {
+    ask();
+    try {
+      if (Deadlocks.await(stopped, owner)) {
+        await(over, System.nanoTime(), LAST_STEP_NANOS);
+      } else {
+        LOG.log(
+            Level.WARNING,
+            "a candidate of the election {0} closes without waiting for its callback, which waits"
+                + " for the closing thread or for one in System.exit; the leader keeps its key"
+                + " until that callback has returned",
+            election);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /** Asks for the end, and waits for it only for a moment. The order of the end stays the same. */

@@ -204,7 +204,8 @@ public final class ElectionCandidate implements AutoCloseable {
    * Leaves the election. A leader's work is interrupted, {@code onDeposed} runs, and then the
    * leader resigns. Waits for all that, unless a callback is the caller or has called {@link
    * System#exit}. Only a {@linkplain Election#withStopTimeout stop timeout} limits the wait, so the
-   * callbacks must not wait for the calling thread. Closing twice is harmless.
+   * callbacks should not wait for the calling thread. This method notices that, and returns, only
+   * if they join that thread or need a lock that it holds. Closing twice is harmless.
    */
   @Override
   public void close() {

@@ -1,5 +1,7 @@
 package io.metastore.client;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +14,7 @@ import io.metastore.api.Range;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.Link;
 import io.metastore.testkit.network.LinkFault;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -68,6 +71,67 @@ final class LeaderWaitsTest {
   }
 
   @Test
+  void candidateClosesWhileOnDeposedNeedsAMonitorOfItsThread() throws Exception {
+    Object service = new Object();
+    Runnable onDeposed =
+        () -> {
+          synchronized (service) {
+            drained.join();
+          }
+        };
+    ElectionCandidate first = lead(server, HOUR, onDeposed);
+    queueNext();
+    closeOnThread(
+        new CompletableFuture<>(),
+        () -> {
+          synchronized (service) {
+            first.close();
+          }
+        });
+    assertKeyGoesAfterTheDrain();
+  }
+
+  @Test
+  void candidateClosesWhileOnDeposedJoinsItsThread() throws Exception {
+    CompletableFuture<Thread> closer = new CompletableFuture<>();
+    Runnable onDeposed =
+        () -> {
+          assertDoesNotThrow(() -> closer.join().join());
+          drained.join();
+        };
+    ElectionCandidate first = lead(server, HOUR, onDeposed);
+    queueNext();
+    closeOnThread(closer, first::close);
+    assertKeyGoesAfterTheDrain();
+  }
+
+  @Test
+  void candidatesMayCloseEachOtherInOnDeposed() throws Exception {
+    CompletableFuture<ElectionCandidate> second = new CompletableFuture<>();
+    ElectionCandidate first = lead(server, HOUR, () -> second.join().close());
+    ElectionCandidate other = server.election("/other").join("", won -> {}, first::close);
+    assertTrue(other.awaitLeadership(HOUR).isPresent());
+    second.complete(other);
+    queueNext();
+    closeOnThread(new CompletableFuture<>(), first::close);
+    next.get();
+  }
+
+  private static void closeOnThread(CompletableFuture<Thread> thread, Runnable close)
+      throws Exception {
+    FutureTask<Void> closing = new FutureTask<>(close, null);
+    thread.complete(Thread.ofPlatform().daemon().start(closing));
+    closing.get(30, TimeUnit.SECONDS);
+  }
+
+  private void assertKeyGoesAfterTheDrain() throws Exception {
+    assertEquals(2, server.election("/leader").candidates().size());
+    assertFalse(next.isDone());
+    drained.complete(null);
+    next.get();
+  }
+
+  @Test
   void storeClosesAlthoughItsLeaderNeverStops() throws Exception {
     Metastore own = Patient.connect(server);
     var unused = lead(own, TTL, drained::join);
@@ -79,15 +143,32 @@ final class LeaderWaitsTest {
 
   @Test
   void storeWithALeaderClosesSoonAtASilentServer() throws Exception {
-    InetAddress local = InetAddress.getLoopbackAddress();
-    int port = server.endpoints().getFirst().getPort();
-    try (Link link =
-        Link.open(new InetSocketAddress(local, 0), new InetSocketAddress(local, port))) {
-      Metastore own = Metastore.connect(Patient.to("http://127.0.0.1:" + link.address().getPort()));
+    try (Link link = link()) {
+      Metastore own = connect(link);
       var unused = lead(own, HOUR, () -> {});
       link.setFault(new LinkFault.Cut());
       assertEndsSoon(own::close);
     }
+  }
+
+  @Test
+  void candidateClosesBeforeItsRequestTimeoutAtASilentServer() throws Exception {
+    try (Link link = link();
+        Metastore own = connect(link)) {
+      ElectionCandidate first = lead(own, HOUR, () -> {});
+      link.setFault(new LinkFault.Cut());
+      closeOnThread(new CompletableFuture<>(), first::close);
+    }
+  }
+
+  private Link link() throws IOException {
+    InetAddress local = InetAddress.getLoopbackAddress();
+    int port = server.endpoints().getFirst().getPort();
+    return Link.open(new InetSocketAddress(local, 0), new InetSocketAddress(local, port));
+  }
+
+  private static Metastore connect(Link link) {
+    return Metastore.connect(Patient.to("http://127.0.0.1:" + link.address().getPort()));
   }
 
   private ElectionCandidate lead(Metastore store, Duration ttl, Runnable onDeposed) {

@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URISyntaxException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -203,6 +205,24 @@ public final class PluginJar {
     Path absent = empty(work.resolve(missing + ".jar"), missing);
     String descriptor = "module " + module + " { requires " + missing + "; }";
     pack(jar, module, absent.toString(), write(module, "module-info", descriptor));
+  }
+
+  /** Replaces the descriptor of a module's jar by an entry in {@code META-INF/services}. */
+  public static void makePlain(Path jar, Class<?> service, String provider) throws IOException {
+    try (FileSystem content = FileSystems.newFileSystem(jar)) {
+      Files.delete(content.getPath("module-info.class"));
+      Path services = Files.createDirectories(content.getPath("META-INF/services"));
+      Files.writeString(services.resolve(service.getName()), provider);
+    }
+  }
+
+  /** Creates a jar without a descriptor that provides a {@link Runnable}. */
+  public void plainService(Path jar, String name) throws Exception {
+    String task =
+        "package " + name + "; public class Task implements Runnable { public void run() {} }";
+    Path descriptor = write(name, "module-info", "module " + name + " {}");
+    pack(jar, name, work.toString(), descriptor, write(name, "Task", task));
+    makePlain(jar, Runnable.class, name + ".Task");
   }
 
   private Path write(String module, String name, String text) throws IOException {

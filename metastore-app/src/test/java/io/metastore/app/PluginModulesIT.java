@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
+import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.testkit.network.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,6 +84,29 @@ final class PluginModulesIT {
       assertTrue(engines.output().lines().anyMatch(one -> one.matches(line)), engines::toString);
     }
     assertTrue(engines.errors().contains("a line of the plug-in"), engines::toString);
+  }
+
+  @Test
+  void anEngineFindsJarsWithoutADescriptorInItsLayer() throws Exception {
+    String lookUp =
+        """
+        ServiceLoader.load(getClass().getModule().getLayer(), Runnable.class).findFirst().get();
+        if (ServiceLoader.load(Runnable.class).stream().count() != 1) throw new IllegalStateException();
+        """;
+    PluginJar jars = new PluginJar(folder);
+    for (String name : List.of("modular", "plain")) {
+      Path plugin = folder.resolve("plugins").resolve(name);
+      jars.engine(plugin.resolve(name + ".jar"), name, name, "uses java.lang.Runnable;", lookUp);
+      jars.plainService(plugin.resolve("task.jar"), "task");
+    }
+    PluginJar.makePlain(
+        folder.resolve("plugins/plain/plain.jar"), StorageEngineProvider.class, "plain.Provider");
+    Command engines =
+        Command.run(
+            folder,
+            Map.of(),
+            Command.metastore("engines", "--plugins-dir=plugins", "modular", "plain"));
+    assertEquals(0, engines.exitCode(), engines::toString);
   }
 
   @Test

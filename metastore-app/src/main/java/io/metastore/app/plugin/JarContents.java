@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.lang.module.FindException;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
+import java.lang.module.ModuleReader;
 import java.lang.module.ModuleReference;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -108,6 +109,31 @@ record JarContents(
   /** Returns the module descriptor that the jar's author has written. */
   Optional<ModuleDescriptor> declared() {
     return module.map(ModuleReference::descriptor).filter(found -> !found.isAutomatic());
+  }
+
+  /** Returns true if a class in the package of a provider of a service names {@link Module}. */
+  boolean asksForItsModule(String service) throws IOException {
+    List<String> folders =
+        providers().getOrDefault(service, List.of()).stream()
+            .map(provider -> PluginLoader.packageOf(provider).replace('.', '/') + "/")
+            .toList();
+    if (folders.isEmpty() || module.isEmpty()) {
+      return false;
+    }
+    try (ModuleReader reader = module.get().open();
+        Stream<String> names = reader.list()) {
+      for (String name : names.filter(each -> each.endsWith(".class")).toList()) {
+        if (folders.contains(name.substring(0, name.lastIndexOf('/') + 1))) {
+          try (InputStream code = reader.open(name).orElseThrow()) {
+            String text = new String(code.readAllBytes(), StandardCharsets.ISO_8859_1);
+            if (text.contains("java/lang/Module")) {
+              return true;
+            }
+          }
+        }
+      }
+    }
+    return false;
   }
 
   /** Returns the providers that the descriptor or {@code META-INF/services} names, by service. */

@@ -1,11 +1,13 @@
 package io.metastore.app.plugin;
 
 import io.metastore.api.storage.StorageEngineProvider;
+import java.io.IOException;
 import java.lang.module.Configuration;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
 import java.lang.module.ModuleReader;
 import java.lang.module.ModuleReference;
+import java.lang.module.ResolutionException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -24,7 +26,10 @@ import java.util.stream.Stream;
  * <p>A jar stays a module if its descriptor provides an engine, or a service that only a module can
  * offer: one that {@code META-INF/services} lacks, or one that an engine's module uses and may look
  * up in its layer. Such a module is open, and reads all other modules. So it works like a jar on a
- * class path, and keeps its name, its version and its services. Stateless.
+ * class path, and keeps its name, its version and its services.
+ *
+ * <p>If an engine's code asks for its module, the jars that have services but no descriptor are
+ * automatic modules, so that the engine finds them in its layer. Stateless.
  */
 final class PluginModules {
   private static final String ENGINE = StorageEngineProvider.class.getName();
@@ -43,10 +48,12 @@ final class PluginModules {
   }
 
   /** Defines the modules, before the loader has loaded any class. */
-  static void define(List<JarContents> jars, PluginLoader loader) {
+  static void define(List<JarContents> jars, PluginLoader loader) throws IOException {
+    List<JarContents> selected = select(jars);
+    ModuleLayer.Controller automatic = defineAutomatic(plainProviders(jars, selected), loader);
     Map<String, ModuleDescriptor> all = new TreeMap<>();
     Set<String> named = new HashSet<>();
-    for (JarContents jar : select(jars)) {
+    for (JarContents jar : selected) {
       ModuleDescriptor module = opened(jar, all);
       all.put(module.name(), module);
       named.add(module.name());
@@ -54,19 +61,57 @@ final class PluginModules {
     all.put(ANCHOR, ModuleDescriptor.newModule(ANCHOR).build());
     ModuleLayer.Controller controller =
         ModuleLayer.defineModules(
-            resolve(all),
-            List.of(parent()),
+            resolve(all, automatic.layer()),
+            List.of(automatic.layer()),
             name ->
                 named.contains(name)
                     ? loader
                     // In the plug-in's loader, a stand-in would take its package from the jars.
                     : name.equals(ANCHOR) ? loader.context() : new ClassLoader() {});
     List<Module> others = new ArrayList<>(controller.layer().modules());
+    others.addAll(automatic.layer().modules());
     others.addAll(parent().modules());
     others.add(loader.getUnnamedModule());
     others.add(PluginModules.class.getModule());
     for (Module module : controller.layer().modules()) {
       others.forEach(other -> controller.addReads(module, other));
+      automatic.layer().modules().forEach(plain -> automatic.addReads(plain, module));
+    }
+  }
+
+  /** Returns the jars without a descriptor that an engine may expect in its layer. */
+  private static List<ModuleDescriptor> plainProviders(
+      List<JarContents> jars, List<JarContents> selected) throws IOException {
+    for (JarContents engine : jars) {
+      if (engine.asksForItsModule(ENGINE)) {
+        Set<String> taken = new HashSet<>();
+        selected.forEach(jar -> taken.addAll(jar.packages()));
+        return jars.stream()
+            .flatMap(jar -> jar.module().stream())
+            .map(ModuleReference::descriptor)
+            .filter(module -> module.isAutomatic() && !module.provides().isEmpty())
+            .filter(module -> Collections.disjoint(taken, module.packages()))
+            .toList();
+      }
+    }
+    return List.of();
+  }
+
+  /** In a layer of their own, because an automatic module would read the stand-ins. */
+  private static ModuleLayer.Controller defineAutomatic(
+      List<ModuleDescriptor> modules, PluginLoader loader) {
+    String anchor = ANCHOR + ".automatic";
+    Map<String, ModuleDescriptor> all = new TreeMap<>();
+    modules.forEach(module -> all.put(module.name(), module));
+    all.put(anchor, ModuleDescriptor.newModule(anchor).build());
+    try {
+      return ModuleLayer.defineModules(
+          resolve(all, parent()),
+          List.of(parent()),
+          name -> name.equals(anchor) ? loader.context() : loader);
+    } catch (ResolutionException sharedPackage) {
+      // Only a class path lets these jars share a package with each other, or with the server.
+      return defineAutomatic(List.of(), loader);
     }
   }
 
@@ -155,7 +200,7 @@ final class PluginModules {
             });
   }
 
-  private static Configuration resolve(Map<String, ModuleDescriptor> modules) {
+  private static Configuration resolve(Map<String, ModuleDescriptor> modules, ModuleLayer parent) {
     Map<String, ModuleReference> byName = new TreeMap<>();
     modules.forEach((name, module) -> byName.put(name, reference(module)));
     ModuleFinder finder =
@@ -170,7 +215,7 @@ final class PluginModules {
             return Set.copyOf(byName.values());
           }
         };
-    return parent().configuration().resolve(finder, ModuleFinder.of(), byName.keySet());
+    return parent.configuration().resolve(finder, ModuleFinder.of(), byName.keySet());
   }
 
   private static ModuleReference reference(ModuleDescriptor module) {

@@ -110,6 +110,16 @@ final class PluginModulesIT {
   }
 
   @Test
+  void aNamedEngineThatDoesNotLoadIsExplained() throws Exception {
+    new PluginJar(folder).lacking(folder.resolve("plugins/a/a.jar"), "a", "disk", "some.library");
+    Command engines =
+        Command.run(
+            folder, Map.of(), Command.metastore("engines", "--plugins-dir=plugins", "disk"));
+    assertEquals(2, engines.exitCode(), engines::toString);
+    assertTrue(engines.errors().contains("Module some.library not found"), engines::toString);
+  }
+
+  @Test
   void aDriverThatFailsDoesNotBreakAnEngineThatNeverUsesIt() throws Exception {
     PluginJar jars = new PluginJar(folder);
     jars.engine(folder.resolve("plugins/sql/sql.jar"), "sql", "tables", "", "");

@@ -70,7 +70,14 @@ final class EnginesCommand implements Callable<Integer> {
         ServerConfig.of(plugins.isEmpty() ? Map.of() : Map.of(PLUGINS, plugins), environment);
     StorageEngines engines = StorageEngines.installed(config);
     for (String name : names) {
-      var unused = engines.named(name, name);
+      try {
+        var unused = engines.named(name, name);
+      } catch (StartException missing) {
+        // The engine may be in a plug-in that does not load.
+        List<String> reasons = new ArrayList<>(engines.warnings());
+        reasons.addFirst(String.valueOf(missing.getMessage()));
+        throw new StartException(String.join("; ", reasons));
+      }
     }
     boolean allWork = engines.warnings().isEmpty();
     List<Row> rows = new ArrayList<>();

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,11 +31,20 @@ final class ExitInCallbackIT {
   @ParameterizedTest
   @ValueSource(strings = {"work", "throw", "leadership", "candidate", "store", "loss", "hook"})
   void programEndsAndAnotherCandidateLeads(String way) throws Exception {
+    assertEnds(Program.class, way);
+  }
+
+  @Test
+  void programEndsAlthoughOnDeposedNeedsAMonitorOfTheExitingThread() throws Exception {
+    assertEnds(ExitWithMonitor.class, "");
+  }
+
+  private void assertEnds(Class<?> main, String way) throws Exception {
     Path output = folder.resolve("output");
     try (Metastore server = Patient.openServer()) {
       String url = server.endpoints().getFirst().toString();
       String classPath = System.getProperty("java.class.path");
-      List<String> command = ShortJvm.command("-cp", classPath, Program.class.getName(), url, way);
+      List<String> command = ShortJvm.command("-cp", classPath, main.getName(), url, way);
       Process program =
           new ProcessBuilder(command)
               .redirectErrorStream(true)
@@ -51,6 +61,27 @@ final class ExitInCallbackIT {
         program.destroyForcibly();
       }
     }
+  }
+
+  /** It has no stop timeout, and its {@code onDeposed} can never begin. */
+  static final class ExitWithMonitor {
+    private ExitWithMonitor() {}
+
+    public static synchronized void main(String[] arguments) throws InterruptedException {
+      Metastore store = Metastore.connect(Patient.to(arguments[0]));
+      CountDownLatch elected = new CountDownLatch(1);
+      ElectionCandidate candidate =
+          store
+              .election("/leader")
+              .withTtl(Duration.ofSeconds(4))
+              .join("", term -> elected.countDown(), ExitWithMonitor::stop);
+      Runtime.getRuntime().addShutdownHook(new Thread(candidate::close));
+      elected.await();
+      store.put("/began", "");
+      System.exit(EXIT_CODE);
+    }
+
+    private static synchronized void stop() {}
   }
 
   /** Its stop timeout is an hour, so it ends only if the hook does not wait for the callback. */

@@ -116,14 +116,22 @@ public record ArchiveChoice(
             .noneMatch(one -> one.role().claims() || one.wasMainLine());
   }
 
-  /** The series of the original may have been deleted. Its name still has the cluster id. */
+  /** The series of the original may have been deleted. */
   private boolean mayBeACopy(ArchivedCluster cluster) {
-    String id = "-" + SeriesFiles.suffix(cluster.last().series().clusterId()) + "-";
+    SeriesSummary first = cluster.series().getLast();
     return where(clusters, cluster::sharesHistory).size() > 1
-        || cluster.series().getLast().origin().getSeenList().stream()
-            .map(SeriesMark::getName)
-            .filter(name -> name.contains(id))
-            .anyMatch(name -> all.stream().noneMatch(one -> one.name().equals(name)));
+        || all.stream()
+            .filter(one -> one.equals(first) || first.beganAfter(one))
+            .anyMatch(one -> !deletedSince(one, first.series().clusterId()).isEmpty());
+  }
+
+  /** Returns the marks of the series with a cluster id that were deleted after one began. */
+  List<SeriesMark> deletedSince(SeriesSummary witness, long clusterId) {
+    String id = "-" + SeriesFiles.suffix(clusterId) + "-";
+    return witness.origin().getSeenList().stream()
+        .filter(seen -> seen.getName().contains(id))
+        .filter(seen -> all.stream().noneMatch(one -> one.name().equals(seen.getName())))
+        .toList();
   }
 
   /**

@@ -65,6 +65,7 @@ record NewestData(ArchiveChoice archive) {
     var newer = cluster.series().stream().takeWhile(one -> one.revision() > own.get().revision());
     return newer.allMatch(NewestData::awaitsItsSnapshot)
         ? Optional.of(new Choice.Chosen(own.get(), Optional.of(last)))
+            .filter(this::losesOnlyUnsavedWrites)
         : Optional.empty();
   }
 
@@ -77,19 +78,47 @@ record NewestData(ArchiveChoice archive) {
       return Optional.empty();
     }
     var parents = where(archive.clusters(), one -> one.last().isOf(last.parent().get()));
+    long left = last.parent().get().getRevision();
     if (parents.size() > 1) {
-      parents = where(parents, one -> one.role().claims());
+      // Each copy that has reached the revision may be the parent.
+      parents = where(parents, one -> one.role().claims() || one.last().revision() >= left);
     }
     Optional<SeriesSummary> from =
         parents.size() == 1 ? parents.getFirst().restorable() : Optional.empty();
     // A restore to an earlier revision has rejected the parent's newest data.
-    long left = last.parent().get().getRevision();
     return from.filter(one -> one.revision() == left || (unsaved && one.revision() < left))
         .map(
             one ->
                 unchanged && one.revision() == left
                     ? Choice.Chosen.whole(one)
-                    : new Choice.Chosen(one, Optional.of(last)));
+                    : new Choice.Chosen(one, Optional.of(last)))
+        .filter(this::losesOnlyUnsavedWrites);
+  }
+
+  /**
+   * Older data may stand in only for writes that nobody can restore. Newer ones may be in a series
+   * of a copy of the data directories, or in one that is unreadable or deleted.
+   */
+  private boolean losesOnlyUnsavedWrites(Choice.Chosen choice) {
+    SeriesSummary older = choice.chosen();
+    if (choice.lost().isEmpty()) {
+      return true;
+    }
+    SeriesSummary lost = choice.lost().get();
+    return archive.deletedSince(lost, older.series().clusterId()).stream()
+            .allMatch(deleted -> deleted.getEnd().getRevision() <= older.revision())
+        && archive.all().stream()
+            .filter(one -> mayBeNewer(one, older) || lost.sharesHistory(one))
+            .filter(one -> one.revision() > older.revision() || !areOneCluster(one, older))
+            .allMatch(NewestData::awaitsItsSnapshot);
+  }
+
+  private boolean areOneCluster(SeriesSummary one, SeriesSummary other) {
+    return archive.clusters().stream().anyMatch(cluster -> cluster.has(one) && cluster.has(other));
+  }
+
+  private static boolean mayBeNewer(SeriesSummary one, SeriesSummary older) {
+    return one.revision() == 0 ? !older.beganAfter(one) : older.sharesHistory(one);
   }
 
   private static boolean awaitsItsSnapshot(SeriesSummary one) {

@@ -131,6 +131,27 @@ final class ArchiveLinesTest {
     assertThrows(BackupException.class, () -> chosen(RestorePoint.NEWEST));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void noOlderSeriesStandsInForOneThatCannotBeRead(boolean restored) throws IOException {
+    first.begin(2);
+    first.snapshot();
+    first.run(2, true);
+    String needed = first.series.name();
+    ArchivingCluster last = restored ? first.restore(first.revision(), 1000) : first;
+    last.begin(restored ? 0 : 2);
+    assertFalse(last.warns(true));
+    last.run(2, true);
+    assertEquals(needed, chosen(RestorePoint.NEWEST).name());
+    target.hook =
+        (verb, name) -> {
+          if (verb.equals("read") && name.startsWith(needed)) {
+            throw new ColdFileException(name);
+          }
+        };
+    assertThrows(BackupException.class, () -> chosen(RestorePoint.NEWEST));
+  }
+
   @Test
   void theParentDoesNotStandInForARestoreToAnEarlierRevision() throws IOException {
     ArchivingCluster second = first.restore(3, 0);

@@ -84,7 +84,7 @@ final class OwnSeries {
     }
     var known = choice.all().stream().filter(one -> isOwn(one.series())).toList();
     MemberLog log = facts(state, known.stream().flatMap(one -> one.log().places()).toList());
-    Optional<SeriesSummary> found = WriterRules.continuable(choice, log);
+    Optional<SeriesSummary> found = WriterRules.continuable(choice, log, displaced);
     if (found.isPresent()) {
       LogPosition end = found.get().log().lastEntry();
       return new SeriesWriter(found.get().series(), member.memberId(), end, member.temporary());

@@ -14,15 +14,23 @@ import java.util.function.Predicate;
 public final class WriterRules {
   private WriterRules() {}
 
-  /** Returns the series whose last entry is in the member's log. */
-  public static Optional<SeriesSummary> continuable(ArchiveChoice archive, MemberLog member) {
+  /**
+   * Returns the series whose last entry is in the member's log.
+   *
+   * @param displaced true if a copy has gone on with the series that the member was writing
+   */
+  public static Optional<SeriesSummary> continuable(
+      ArchiveChoice archive, MemberLog member, boolean displaced) {
+    Predicate<SeriesSummary> isLast =
+        one -> archive.clusters().stream().anyMatch(c -> c.isLast(one));
     // Only the entry tells: clusters that were restored from the same backup have the same id.
     return archive.all().stream()
         .filter(one -> one.series().clusterId() == member.clusterId())
         .filter(one -> member.has(one.log().lastEntry()) && !isForked(one, member))
         // An older copy must not hide in a series that a follower has left behind.
-        .filter(
-            one -> one.role().claims() || archive.clusters().stream().anyMatch(c -> c.isLast(one)))
+        .filter(one -> one.role().claims() || isLast.test(one))
+        // Nor must a displaced cluster, because restores would go on taking the copy.
+        .filter(one -> !displaced || (one.role().claims() && isLast.test(one)))
         // The side branch of a copy may end with an entry of this log too.
         .max(
             Comparator.comparing((SeriesSummary one) -> one.role().claims())
@@ -106,11 +114,16 @@ public final class WriterRules {
   /** Returns the clusters whose silence a restored cluster waits for. */
   private static List<ArchivedCluster> awaited(ArchiveChoice archive, ArchivedCluster candidate) {
     List<SeriesMark> listed = candidate.last().decision().getSilentList();
+    var older = archive.all().stream().filter(one -> one.among(listed).isPresent()).toList();
+    // Beside a copy, an older cluster may go on in a series that is not linked to its last one.
+    List<ArchivedCluster> contenders = contenders(archive);
     return where(
         archive.clusters(),
         one ->
             archive.ends().contains(one)
-                || one.series().stream().anyMatch(series -> series.among(listed).isPresent()));
+                || older.stream().anyMatch(one::has)
+                || (contenders.contains(one)
+                    && older.stream().anyMatch(one.last()::sharesHistory)));
   }
 
   /** Returns true for a restored cluster since whose start no older cluster has written. */

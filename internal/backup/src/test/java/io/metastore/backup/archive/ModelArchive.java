@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -84,12 +83,18 @@ final class ModelArchive {
 
   /** Continues a series, or begins one, by what the member has seen. */
   void open(ModelCluster cluster, int member, Look look) {
-    Optional<SeriesSummary> found = WriterRules.continuable(look.archive(), look.member());
+    open(cluster, member, look, /* displaced= */ false);
+  }
+
+  private void open(ModelCluster cluster, int member, Look look, boolean displaced) {
+    var found = WriterRules.continuable(look.archive(), look.member(), displaced);
     if (found.isPresent()) {
       long written = found.get().log().lastEntry().getIndex();
       cluster.members[member] = new ModelCluster.Open(found.get().name(), written);
     } else if (!WriterRules.mustWait(look.archive(), look.member())) {
-      begin(cluster, member, look, WriterRules.decide(look.archive(), look.member()));
+      var decision =
+          displaced ? WriterRules.displaced() : WriterRules.decide(look.archive(), look.member());
+      begin(cluster, member, look, decision);
     }
   }
 
@@ -127,7 +132,7 @@ final class ModelArchive {
     }
     if (cluster.facts(member).isForkedBy(Map.of(), named(open.series()).end(), open.written())) {
       cluster.members[member] = null;
-      begin(cluster, member, look(cluster, member), WriterRules.displaced());
+      open(cluster, member, look(cluster, member), /* displaced= */ true);
       return true;
     }
     if (write(open.series(), one -> one.written(cluster.number, look.log(), look.place()))) {

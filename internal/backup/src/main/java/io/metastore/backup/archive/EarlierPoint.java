@@ -62,9 +62,16 @@ record EarlierPoint(ArchiveChoice archive, RestorePoint point) {
         || archive.outlasts(one)
         || archive.isOnMainLine(one)
         || archive.mayBeAnAncestor(one)
-        || (one.wasMainLine()
+        || (hasIdsOfARival(one)
             && !one.sharesHistory(chosen)
             && (isTime() || chosen.beganAfter(one)));
+  }
+
+  /** A copy may have made a side branch of the cluster that clients used. */
+  private boolean hasIdsOfARival(ArchivedCluster cluster) {
+    List<ArchivedCluster> ends = archive.ends();
+    return where(archive.clusters(), cluster::sharesHistory).stream()
+        .anyMatch(one -> one.wasMainLine() || (ends.size() > 1 && ends.contains(one)));
   }
 
   /** Returns true if a cluster had other data at the point, whether or not it still keeps them. */

@@ -31,7 +31,8 @@ public record Promotion(SeriesSummary chosen, List<Step> steps) {
     LineDecision begun = WriterRules.after(cluster, SeriesRole.PROMOTING, List.of());
     steps.add(new Step(last.series(), begun));
     List<SeriesMark> others = new ArrayList<>();
-    for (SeriesSummary one : archive.all()) {
+    // The last series of a cluster comes last, or an interruption would split that cluster in two.
+    for (SeriesSummary one : archive.all().stream().sorted(SeriesLinks.FURTHER).toList()) {
       if (cluster.isLast(one)) {
         continue;
       }
@@ -72,7 +73,9 @@ public record Promotion(SeriesSummary chosen, List<Step> steps) {
   private static boolean staysReplaced(
       ArchiveChoice archive, ArchivedCluster promoted, SeriesSummary one) {
     var lineage =
-        where(archive.clusters(), other -> other.equals(promoted) || promoted.descendsFrom(other));
+        where(
+            archive.clusters(),
+            other -> promoted.sharesHistory(other) || promoted.descendsFrom(other));
     return one.role() != SeriesRole.PROMOTING
         && where(archive.clusters(), owner -> owner.has(one)).stream()
             .allMatch(

@@ -171,12 +171,15 @@ final class History {
     }
     if (wrote && cluster.established) {
       // Only a member that was writing can tell that a copy has displaced it.
-      clusters.forEach(
-          one -> one.passes &= isTwin(one) && !displaced && cluster.opened > one.passesSince);
+      boolean isSide = writesASideBranchBesideACopy(cluster);
+      for (ModelCluster one : clusters) {
+        one.passes &= isTwin(one) ? !displaced && cluster.opened > one.passesSince : isSide;
+      }
     }
     cluster.established |= outwaited && !cluster.isCopy && isAlone(cluster);
     justReviewed = waited && !archive.hasCrashed();
-    if (cluster.established && !archive.hasCrashed()) {
+    boolean isReplaced = clusters.stream().anyMatch(one -> one.passes && !isTwin(one));
+    if (cluster.established && !archive.hasCrashed() && !isReplaced) {
       moments.add(new Moment(archive.clock, serving));
     }
   }
@@ -184,6 +187,14 @@ final class History {
   /** Returns true for a copy of production, and for the original if production is a copy. */
   private boolean isTwin(ModelCluster cluster) {
     return cluster.number != serving && cluster.descent.equals(production().descent);
+  }
+
+  /** Its writes then look like those of a drill, and take the main line from nobody. */
+  private boolean writesASideBranchBesideACopy(ModelCluster cluster) {
+    var own = archive.series.stream().filter(one -> one.writer() == cluster.number).toList();
+    return !own.isEmpty()
+        && !SeriesRole.of(own.getLast().decision()).claims()
+        && clusters.stream().anyMatch(one -> isTwin(one) && (one.passed || one.served));
   }
 
   /** A copy from before a gap continues the old series, whose points then have its data. */
@@ -272,7 +283,9 @@ final class History {
         one.passes = isTwin(one) && archive.named(last).writer() == one.number;
         one.passed |= one.passes;
         // Nobody can take the entries of a copy out of a series again.
-        one.passed &= clusters.stream().anyMatch(c -> c.isCopy && c.descent.equals(one.descent));
+        boolean copied = clusters.stream().anyMatch(c -> c.isCopy && c.descent.equals(one.descent));
+        // A promotion says nothing about clusters that are older than the oldest ancestor.
+        one.passed &= copied || one.looked < lineage().getLast().looked;
       }
     }
     return true;
@@ -290,6 +303,11 @@ final class History {
         text.append(" %s (%s, %d-%d)".formatted(one.name(), one.role(), first, one.revision()));
       }
     }
-    return text.toString().replaceAll("\\d+-\\p{XDigit}{16}-", "");
+    return withShortNames(text.toString());
+  }
+
+  /** Leaves the time and the cluster id out of the names of series. */
+  static String withShortNames(String text) {
+    return text.replaceAll("\\d+-\\p{XDigit}{16}-", "");
   }
 }

@@ -59,14 +59,18 @@ final class HistoryChecks {
     if (history.clusters.stream().anyMatch(one -> one.passes) && history.interrupted.isEmpty()) {
       return;
     }
-    if (looksRejected() || hasLostItsLastSnapshotToACopy()) {
+    if (looksRejected()) {
       return;
     }
     Optional<ModelSeries> restored = restore(RestorePoint.NEWEST);
     long wanted = history.newestContents();
     if (restored.isPresent()) {
       ModelSeries one = restored.get();
-      if (wanted != 0 && one.contents(one.end().getRevision()) != wanted) {
+      long contents = one.contents(one.end().getRevision());
+      if (wanted != 0
+          && contents != wanted
+          && !isAllThatProductionHasSaved(contents)
+          && !endsWithACopyBeforeAGap(one)) {
         violated.accept("1: a plain restore has wrong data, from " + one.name());
       }
     } else if (history.justPromoted && production.restorable != null && isArchivedWhole()) {
@@ -85,11 +89,22 @@ final class HistoryChecks {
             .anyMatch(one -> SeriesRole.of(one.decision()) == SeriesRole.DEMOTED);
   }
 
-  /** A restore then warns, and takes a series that no copy has written. */
-  private boolean hasLostItsLastSnapshotToACopy() {
+  /** Before its first snapshot, only keys that a cluster has brought along can be restored. */
+  private boolean isAllThatProductionHasSaved(long contents) {
+    return production.restorable == null
+        && (production.isCopy
+            ? production.log.contains(contents)
+            : production.isRestored() && contents == production.log.getFirst());
+  }
+
+  /** After a gap, production cannot compare its log with the entries that a copy has added. */
+  private boolean endsWithACopyBeforeAGap(ModelSeries restored) {
+    ModelCluster writer = history.clusters.get(restored.writer());
     return !isArchivedWhole()
-        && history.clusters.stream()
-            .anyMatch(one -> one.passed && one.descent.equals(production.descent));
+        && writer.number != production.number
+        && (writer.passed || writer.served)
+        && writer.descent.equals(production.descent)
+        && restored.end().getIndex() < production.firstKept;
   }
 
   private boolean isArchivedWhole() {
@@ -171,8 +186,9 @@ final class HistoryChecks {
     }
     Optional<ModelSeries> restored = restore(point);
     if (restored.isPresent()) {
-      int writer = restored.get().writer();
-      if (writer != used.number && history.clusters.stream().noneMatch(one -> one.isCopy)) {
+      ModelCluster writer = history.clusters.get(restored.get().writer());
+      boolean passesForIt = writer.descent.equals(used.descent) && (writer.served || writer.passed);
+      if (writer.number != used.number && !passesForIt) {
         violated.accept("1: a time comes from a cluster that clients did not use: " + moment);
       }
     } else if (isSettled()
@@ -184,7 +200,7 @@ final class HistoryChecks {
 
   private boolean isApart(ModelCluster other, History.Moment moment) {
     // Clients may have moved to a descendant at any time after its start.
-    boolean descends = other.number > moment.cluster() && history.lineage().contains(other);
+    boolean descends = other.number > moment.cluster() && (other.served || isAncestorOfUsed(other));
     return other.looked > moment.millis() || (other.wrote < moment.millis() && !descends);
   }
 

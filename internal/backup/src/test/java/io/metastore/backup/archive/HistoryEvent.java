@@ -129,10 +129,6 @@ record HistoryEvent(String text, boolean beginsWriting, BiPredicate<History, Rac
               (next, race) -> {
                 next.archive.delete(one.name());
                 next.clusters.forEach(cluster -> cluster.forget(one, next.archive.series));
-                if (next.archive.series.stream().noneMatch(left -> left.writer() == one.writer())) {
-                  // If the cluster still runs, it starts anew.
-                  next.clusters.get(one.writer()).looked = 0;
-                }
                 return true;
               }));
     }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Search through the histories of an archive, with the real rules of writers, restores and {@code
@@ -73,6 +74,31 @@ public final class HistorySearch {
       }
     }
     return this;
+  }
+
+  /** Checks one history, whose events are given as a finding prints them. */
+  HistorySearch replay(List<String> events) {
+    History history = new History();
+    for (String text : events) {
+      history = after(history, text);
+      boolean unused = holds(history);
+    }
+    return this;
+  }
+
+  private static History after(History history, String text) {
+    Race race =
+        Stream.of(Race.values())
+            .filter(one -> text.contains(one.name()))
+            .findAny()
+            .orElse(Race.NONE);
+    String[] crash = text.split(" and crashes after write ", -1);
+    int writes = crash.length > 1 ? Integer.parseInt(crash[1]) : HistoryEvent.NO_CRASH;
+    return HistoryEvent.following(history, Integer.MAX_VALUE).stream()
+        .flatMap(event -> event.after(history, race, writes).stream())
+        .filter(next -> History.withShortNames(next.events.getLast()).equals(text))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError(text + " cannot follow: " + history));
   }
 
   private boolean holds(History history) {

@@ -122,12 +122,29 @@ final class ModelCluster {
     if (open != null && open.series().equals(deleted.name())) {
       closeWriters();
     }
-    if (deleted.end().equals(restorable)) {
+    if (deleted.origin().getDescent().equals(descent)
+        && (deleted.writer() == number
+            ? left.stream().noneMatch(one -> one.writer() == number)
+            : left.stream().noneMatch(one -> one.origin().getDescent().equals(descent)))) {
+      // If the cluster still runs, it starts anew.
+      looked = 0;
+    }
+    if (deleted.end().equals(restorable) || left.stream().noneMatch(this::canBeRestoredFrom)) {
       restorable = null;
       for (ModelSeries one : left) {
         restorable = one.writer() == number && one.snapshot() != null ? one.end() : restorable;
       }
     }
+  }
+
+  /** A copy may have gone on with the series. */
+  private boolean canBeRestoredFrom(ModelSeries one) {
+    return restorable != null
+        && one.snapshot() != null
+        && one.origin().getDescent().equals(descent)
+        && one.origin().getStart().getIndex() <= restorable.getIndex()
+        && one.log().size() >= restorable.getIndex()
+        && ModelSeries.hash(one.log(), restorable.getIndex()) == restorable.getHash();
   }
 
   void closeWriters() {

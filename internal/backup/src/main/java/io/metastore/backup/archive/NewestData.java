@@ -105,8 +105,14 @@ record NewestData(ArchiveChoice archive) {
       return true;
     }
     SeriesSummary lost = choice.lost().get();
-    return archive.deletedSince(lost, older.series().clusterId()).stream()
-            .allMatch(deleted -> deleted.getEnd().getRevision() <= older.revision())
+    boolean beganWithThem =
+        lost.parent()
+            .filter(at -> older.isOf(at) && at.getRevision() == older.revision())
+            .isPresent();
+    boolean newerAreDeleted =
+        archive.deletedSince(lost, older.series().clusterId()).stream()
+            .anyMatch(deleted -> deleted.getEnd().getRevision() > older.revision());
+    return (beganWithThem || !newerAreDeleted)
         && archive.all().stream()
             .filter(one -> mayBeNewer(one, older) || lost.sharesHistory(one))
             .filter(one -> one.revision() > older.revision() || !areOneCluster(one, older))

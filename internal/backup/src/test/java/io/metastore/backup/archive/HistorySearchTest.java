@@ -188,6 +188,17 @@ final class HistorySearchTest {
   }
 
   @Test
+  void aDeletedStrangerWithTheSameClusterIdChangesNothing() {
+    assertHoldsAfter(
+        "A is founded (FOLLOWER_AHEAD)",
+        "A1 is deleted",
+        "B, for the clients, begins empty (FOLLOWER_AHEAD)",
+        "B4 is promoted",
+        "A writes",
+        "C, a drill, restores revision 3 of B4 (FOLLOWER_AHEAD) and crashes after write 5");
+  }
+
+  @Test
   @Tag("long")
   void theInvariantsHoldInAllHistoriesOfFourEvents() {
     assertHolds(new HistorySearch().enumerate(3, 4, 1), 40_000);

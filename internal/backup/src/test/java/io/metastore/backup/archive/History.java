@@ -198,7 +198,7 @@ final class History {
   }
 
   /** A copy from before a gap continues the old series, whose points then have its data. */
-  private boolean hasContinuedAnother(ModelCluster cluster) {
+  boolean hasContinuedAnother(ModelCluster cluster) {
     String own = "-" + (char) ('A' + cluster.number);
     return archive.series.stream()
         .anyMatch(one -> one.writer() == cluster.number && !one.name().contains(own));

@@ -80,13 +80,22 @@ final class HistoryChecks {
     }
   }
 
-  /** A copy that continues a demoted series looks like the cluster that a person has rejected. */
+  /**
+   * A copy that continues a demoted series looks like the cluster that a person has rejected. If it
+   * continues another side branch, it looks like that drill until it finds the main line silent.
+   */
   private boolean looksRejected() {
     return production.isCopy
         && !production.established
         && history.archive.series.stream()
             .filter(one -> one.writer() == production.number)
-            .anyMatch(one -> SeriesRole.of(one.decision()) == SeriesRole.DEMOTED);
+            .map(one -> SeriesRole.of(one.decision()))
+            .anyMatch(
+                role ->
+                    role == SeriesRole.DEMOTED
+                        || (role == SeriesRole.SIDE
+                            && history.hasContinuedAnother(production)
+                            && !history.justReviewed));
   }
 
   /** Before its first snapshot, only keys that a cluster has brought along can be restored. */

@@ -114,17 +114,17 @@ record NewestData(ArchiveChoice archive) {
             .anyMatch(deleted -> deleted.getEnd().getRevision() > older.revision());
     return (beganWithThem || !newerAreDeleted)
         && archive.all().stream()
-            .filter(one -> mayBeNewer(one, older) || lost.sharesHistory(one))
-            .filter(one -> one.revision() > older.revision() || !areOneCluster(one, older))
+            .filter(one -> mayBeNewer(one, older, lost))
             .allMatch(NewestData::awaitsItsSnapshot);
   }
 
-  private boolean areOneCluster(SeriesSummary one, SeriesSummary other) {
-    return archive.clusters().stream().anyMatch(cluster -> cluster.has(one) && cluster.has(other));
-  }
-
-  private static boolean mayBeNewer(SeriesSummary one, SeriesSummary older) {
-    return one.revision() == 0 ? !older.beganAfter(one) : older.sharesHistory(one);
+  private boolean mayBeNewer(SeriesSummary one, SeriesSummary older, SeriesSummary lost) {
+    if (one.revision() == 0) {
+      return !older.beganAfter(one);
+    }
+    return (older.sharesHistory(one) || lost.sharesHistory(one))
+        && (one.revision() > older.revision()
+            || archive.clusters().stream().noneMatch(both -> both.has(one) && both.has(older)));
   }
 
   private static boolean awaitsItsSnapshot(SeriesSummary one) {

@@ -171,12 +171,15 @@ final class History {
     }
     if (wrote && cluster.established) {
       // Only a member that was writing can tell that a copy has displaced it.
-      clusters.forEach(
-          one -> one.passes &= isTwin(one) && !displaced && cluster.opened > one.passesSince);
+      boolean isSide = writesASideBranchBesideACopy(cluster);
+      for (ModelCluster one : clusters) {
+        one.passes &= isTwin(one) ? !displaced && cluster.opened > one.passesSince : isSide;
+      }
     }
     cluster.established |= outwaited && !cluster.isCopy && isAlone(cluster);
     justReviewed = waited && !archive.hasCrashed();
-    if (cluster.established && !archive.hasCrashed()) {
+    boolean isReplaced = clusters.stream().anyMatch(one -> one.passes && !isTwin(one));
+    if (cluster.established && !archive.hasCrashed() && !isReplaced) {
       moments.add(new Moment(archive.clock, serving));
     }
   }
@@ -186,8 +189,16 @@ final class History {
     return cluster.number != serving && cluster.descent.equals(production().descent);
   }
 
+  /** Its writes then look like those of a drill, and take the main line from nobody. */
+  private boolean writesASideBranchBesideACopy(ModelCluster cluster) {
+    var own = archive.series.stream().filter(one -> one.writer() == cluster.number).toList();
+    return !own.isEmpty()
+        && !SeriesRole.of(own.getLast().decision()).claims()
+        && clusters.stream().anyMatch(one -> isTwin(one) && (one.passed || one.served));
+  }
+
   /** A copy from before a gap continues the old series, whose points then have its data. */
-  private boolean hasContinuedAnother(ModelCluster cluster) {
+  boolean hasContinuedAnother(ModelCluster cluster) {
     String own = "-" + (char) ('A' + cluster.number);
     return archive.series.stream()
         .anyMatch(one -> one.writer() == cluster.number && !one.name().contains(own));
@@ -272,7 +283,9 @@ final class History {
         one.passes = isTwin(one) && archive.named(last).writer() == one.number;
         one.passed |= one.passes;
         // Nobody can take the entries of a copy out of a series again.
-        one.passed &= clusters.stream().anyMatch(c -> c.isCopy && c.descent.equals(one.descent));
+        boolean copied = clusters.stream().anyMatch(c -> c.isCopy && c.descent.equals(one.descent));
+        // A promotion says nothing about clusters that are older than the oldest ancestor.
+        one.passed &= copied || one.looked < lineage().getLast().looked;
       }
     }
     return true;
@@ -290,6 +303,11 @@ final class History {
         text.append(" %s (%s, %d-%d)".formatted(one.name(), one.role(), first, one.revision()));
       }
     }
-    return text.toString().replaceAll("\\d+-\\p{XDigit}{16}-", "");
+    return withShortNames(text.toString());
+  }
+
+  /** Leaves the time and the cluster id out of the names of series. */
+  static String withShortNames(String text) {
+    return text.replaceAll("\\d+-\\p{XDigit}{16}-", "");
   }
 }

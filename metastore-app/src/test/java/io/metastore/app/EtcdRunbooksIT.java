@@ -26,6 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass
 @ValueSource(strings = {"etcd", "metastore"})
 final class EtcdRunbooksIT {
+  private static final String CONFIRM = "after you have run: ";
+
   @Parameter private String product;
   @TempDir private Path folder;
   private ServerProcesses members;
@@ -168,6 +170,14 @@ final class EtcdRunbooksIT {
       members.process("n1").kill();
       shell("rm -r n2/data");
       launch("n1", "--force-new-cluster");
+      if (product.equals("metastore") && loss.equals("second")) {
+        // Unlike etcd, it asks for a confirmation, because the flag may have been forgotten.
+        ServerProcess asking = members.process("n1");
+        asking.awaitLine(CONFIRM);
+        assertEquals(7, asking.exitCode());
+        shell(asking.errors().split(CONFIRM, -1)[1].split("\"", -1)[0]);
+        launch("n1", "--force-new-cluster");
+      }
       assertValue("before the " + loss, "n1");
       put("n1", "alone");
       add("n2");

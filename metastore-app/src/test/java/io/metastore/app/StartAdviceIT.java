@@ -68,6 +68,29 @@ final class StartAdviceIT {
   }
 
   @Test
+  void aForgottenForceFoundsNoClusterBesideAPartnerThatWasForced() throws Exception {
+    try (ServerProcesses members = ServerProcesses.plan(folder, List.of("n1"))) {
+      members.launch("n1", AUTO).awaitServing();
+      members.stop("n1");
+      members.launch("n1", AUTO, FORCE).awaitServing();
+      members.list(List.of("n1", "n2"));
+      members.launch("n2", AUTO);
+      members.awaitReady("n2");
+      members.process("n1").kill();
+      members.process("n2").kill();
+      members.launch("n2", AUTO, FORCE);
+      members.awaitReady("n2");
+
+      ServerProcess late = members.launch("n1", AUTO, FORCE);
+
+      String ready = "ready to serve client requests";
+      Await.until("n1 ends or serves", () -> !late.isAlive() || late.errors().contains(ready));
+      assertFalse(late.errors().contains(ready), late.errors());
+      assertEquals(7, late.exitCode(), late.errors());
+    }
+  }
+
+  @Test
   void aDeletedPasswordFileStopsFoundersButNoReplacement() throws Exception {
     String file = passwordFile("secret\n");
     Path aside = Files.move(folder.resolve("password"), folder.resolve("aside"));

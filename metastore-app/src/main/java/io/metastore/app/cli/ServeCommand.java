@@ -267,9 +267,10 @@ final class ServeCommand implements Callable<Integer> {
       throws StartException, InterruptedException {
     boolean repeated = RepeatedRecovery.isAsked(config);
     Server server = end.start(start);
-    Optional<ProcessEnd.Start> next =
-        repeated ? RepeatedRecovery.await(config, server, start) : Optional.empty();
-    return next.isPresent() ? end.restart(server, next.get()) : server;
+    if (repeated && RepeatedRecovery.findsNoLeader(config, server.node())) {
+      end.refuse(server, RepeatedRecovery.unconfirmed(config));
+    }
+    return server;
   }
 
   private static void warnOfRejectedCache() {

@@ -61,7 +61,7 @@ final class SoleMember {
         LogLine.warn(LOG)
             .addKeyValue("name", options.member().name())
             .log(
-                "--force-new-cluster was done at an earlier start, and counts again only if this member finds no leader; leave it out unless the majority is lost again");
+                "--force-new-cluster was done at an earlier start, and is not repeated; leave it out. If the majority is lost again, this member will exit and name the step to take");
       } else {
         found(options, path);
         ClosedFolders.close(Files.createFile(done));

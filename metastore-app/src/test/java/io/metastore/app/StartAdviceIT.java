@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +24,14 @@ final class StartAdviceIT {
 
   private String passwordFile(String text) throws IOException {
     return "--initial-root-password-file=" + Files.writeString(folder.resolve("password"), text);
+  }
+
+  private static boolean hasFounded(ServerProcess server) {
+    try {
+      return server.errors().contains("only one of a new cluster");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Test
@@ -83,9 +92,8 @@ final class StartAdviceIT {
 
       ServerProcess late = members.launch("n1", AUTO, FORCE);
 
-      String ready = "ready to serve client requests";
-      Await.until("n1 ends or serves", () -> !late.isAlive() || late.errors().contains(ready));
-      assertFalse(late.errors().contains(ready), late.errors());
+      Await.until("n1 ends or founds a cluster", () -> !late.isAlive() || hasFounded(late));
+      assertFalse(hasFounded(late), late.errors());
       assertEquals(7, late.exitCode(), late.errors());
     }
   }

@@ -67,7 +67,7 @@ final class MemberFolderIT {
     Path previous = Releases.require("0.7.0");
     serve(previous, "none", "1", flag);
     // This build has not seen the directory yet.
-    shell("rm -r data/member");
+    shell("rm -r data/member/*");
     revive(refusal(Command.home(), flag));
     serve(Command.home(), "1", "2", flag);
     serve(previous, "2", "3", flag);
@@ -88,6 +88,8 @@ final class MemberFolderIT {
       server.terminate();
       assertEquals(0, server.exitCode());
     }
+    // As a script does that tests whether it may write.
+    shell("touch data/probe; rm data/probe");
     serve(Command.home(), "1", "2");
     serve(previous, "2", "3");
   }

@@ -7,14 +7,8 @@ import io.metastore.api.file.UnixFile;
 import io.metastore.backup.etcd.DatabasePlaceholder;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Notices that somebody has deleted what would be the member under etcd, while this member's data
@@ -68,7 +62,7 @@ public final class MemberDeletion {
 
   /**
    * Earlier releases left no mark, and a member of {@code metastore serve} never had the folder. So
-   * only a takeover, an emptied folder or the time of the directory shows a deletion.
+   * only a takeover or an emptied folder shows a deletion.
    */
   private static boolean wasDeletedUnwatched(Path named) {
     Path member = named.resolve(MemberFolder.NAME);
@@ -78,34 +72,9 @@ public final class MemberDeletion {
       }
       return Files.exists(member)
           ? StoreFolders.entries(member).isEmpty()
-          : Files.exists(named.resolve(DatabasePlaceholder.FORMER_FILES)) || hasLostAnEntry(named);
-    } catch (IOException | UncheckedIOException e) {
+          : Files.exists(named.resolve(DatabasePlaceholder.FORMER_FILES));
+    } catch (IOException e) {
       return false; // the start reports files that cannot be read
     }
-  }
-
-  /**
-   * Returns true if a directory has changed later than all its entries. Whatever creates, copies or
-   * renames an entry sets that entry's ctime too, so an entry was removed after the member's run.
-   */
-  private static boolean hasLostAnEntry(Path directory) throws IOException {
-    if (UnixFile.of(directory).isEmpty()) {
-      return false;
-    }
-    List<Path> files = new ArrayList<>(StoreFolders.entries(directory));
-    List<Path> trees = new ArrayList<>(MemberFiles.data(directory));
-    trees.add(directory.resolve(DataDirectory.LOG));
-    for (Path tree : trees) {
-      try (Stream<Path> inner = Files.walk(tree, FileVisitOption.FOLLOW_LINKS)) {
-        inner.forEach(files::add);
-      }
-    }
-    FileTime changed = Files.getLastModifiedTime(directory);
-    for (Path file : files) {
-      if (((FileTime) Files.getAttribute(file, "unix:ctime")).compareTo(changed) >= 0) {
-        return false;
-      }
-    }
-    return true;
   }
 }

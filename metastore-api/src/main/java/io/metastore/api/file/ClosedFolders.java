@@ -109,7 +109,7 @@ public final class ClosedFolders {
       if (UnixFile.of(entry).filter(now -> (now.mode() & read) != read).isPresent()) {
         setMode(entry, (own.mode() | read) & 0777);
       }
-    } else if (!shared.isOpen()) {
+    } else if (!shared.isOpen() && entry.toRealPath().startsWith(top.toRealPath())) {
       // The folder above has lost the setgid bit, as it does when a user outside the group changes
       // its mode. The closed top lets only that group come this far.
       setMode(entry, own.mode() | read | (read >> 3));

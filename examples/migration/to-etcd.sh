@@ -22,6 +22,7 @@ case $(etcd --version) in
 esac
 "$restorer" snapshot restore --help 2>&1 | grep -q -e --data-dir \
   || fail "this etcd needs the $restorer of its release on the PATH"
+[ ! -e "$data/member/identity" ] || fail "$data has a member of MetaStore: set DATA to another directory"
 # MetaStore leaves a text in the place of etcd's database.
 [ ! -e "$data/member" ] || head -c 40 "$data/member/snap/db" 2> /dev/null | grep -q '^This is not a database' \
   || fail "$data has the data of an etcd: move it away, or set DATA"

@@ -82,6 +82,14 @@ final class ToEtcdScriptTest {
   }
 
   @Test
+  void aMemberOfMetaStoreIsNotToBeMovedAway() throws Exception {
+    Files.createFile(Files.createDirectories(temp.resolve("data/member")).resolve("identity"));
+    Command run = run("3.7.1", true, "none");
+    assertTrue(run.errors().contains("has a member of MetaStore"), run::toString);
+    assertFalse(calls().contains("--fence"), calls());
+  }
+
+  @Test
   void metaStoreIsNotTakenForEtcd() throws Exception {
     Command run = run("3.7.1\nMetaStore Version: 1", true, "none");
     assertTrue(run.errors().contains("is MetaStore"), run::toString);

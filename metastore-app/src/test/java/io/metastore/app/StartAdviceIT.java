@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +24,14 @@ final class StartAdviceIT {
 
   private String passwordFile(String text) throws IOException {
     return "--initial-root-password-file=" + Files.writeString(folder.resolve("password"), text);
+  }
+
+  private static boolean hasFounded(ServerProcess server) {
+    try {
+      return server.errors().contains("only one of a new cluster");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Test
@@ -64,6 +73,28 @@ final class StartAdviceIT {
       assertEquals(0, Command.run(folder, Map.of(), "sh", "-c", step).exitCode());
       members.launch("n1", AUTO, FORCE);
       members.awaitReady("n1");
+    }
+  }
+
+  @Test
+  void aForgottenForceFoundsNoClusterBesideAPartnerThatWasForced() throws Exception {
+    try (ServerProcesses members = ServerProcesses.plan(folder, List.of("n1"))) {
+      members.launch("n1", AUTO).awaitServing();
+      members.stop("n1");
+      members.launch("n1", AUTO, FORCE).awaitServing();
+      members.list(List.of("n1", "n2"));
+      members.launch("n2", AUTO);
+      members.awaitReady("n2");
+      members.process("n1").kill();
+      members.process("n2").kill();
+      members.launch("n2", AUTO, FORCE);
+      members.awaitReady("n2");
+
+      ServerProcess late = members.launch("n1", AUTO, FORCE);
+
+      Await.until("n1 ends or founds a cluster", () -> !late.isAlive() || hasFounded(late));
+      assertFalse(hasFounded(late), late.errors());
+      assertEquals(7, late.exitCode(), late.errors());
     }
   }
 

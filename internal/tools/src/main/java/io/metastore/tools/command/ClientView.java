@@ -164,12 +164,13 @@ record ClientView(
       }
     }
     if (clusters.size() > 1) {
-      String cause = "The endpoints %s belong to different clusters, each with its own data";
+      String cause =
+          "The endpoints %s belong to different clusters, each with its own data"
+              .formatted(String.join(", ", clusters.keySet()));
       String remedy =
           "Name the endpoints of one cluster only. If these servers should be one, see \"Servers"
               + " that each stay alone\" in troubleshooting.md.";
-      String urls = String.join(", ", clusters.keySet());
-      found.add(Finding.of(Severity.OUTAGE, new Diagnosis(cause.formatted(urls), remedy)));
+      found.add(Finding.of(Severity.OUTAGE, new Diagnosis(cause, remedy)));
     }
     return found;
   }

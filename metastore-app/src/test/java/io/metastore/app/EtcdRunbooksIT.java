@@ -8,6 +8,7 @@ import io.metastore.testkit.Installed;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class EtcdRunbooksIT {
   private static final String CONFIRM = "after you have run: ";
 
-  @Parameter private String product;
+  @Parameter private String product = "";
   @TempDir private Path folder;
   private ServerProcesses members;
 
@@ -201,7 +202,7 @@ final class EtcdRunbooksIT {
     launch("n1");
     put("n1", "ready");
     try (TestClient client = TestClient.of(members.process("n1"));
-        Socket socket = new Socket("127.0.0.1", members.clientPort("n1"))) {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), members.clientPort("n1"))) {
       for (int i = 0; i < 6; i++) {
         client.put("/" + i, "v".repeat(1_000_000));
       }
@@ -210,8 +211,15 @@ final class EtcdRunbooksIT {
       OutputStream out = socket.getOutputStream();
       send(
           out,
-          "GET /v3/watch HTTP/1.1\r\nhost: 127.0.0.1\r\nconnection: upgrade\r\nupgrade: websocket\r\n"
-              + "sec-websocket-version: 13\r\nsec-websocket-key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n");
+          """
+          GET /v3/watch HTTP/1.1\r
+          host: 127.0.0.1\r
+          connection: upgrade\r
+          upgrade: websocket\r
+          sec-websocket-version: 13\r
+          sec-websocket-key: dGhlIHNhbXBsZSBub25jZQ==\r
+          \r
+          """);
       for (int last = 0; last != 0x0d0a0d0a; ) {
         last = (last << 8) | in.readUnsignedByte();
       }

@@ -207,11 +207,6 @@ public interface Node extends AutoCloseable {
    */
   Map<Path, Instant> peerCertificates();
 
-  /** Returns the same for the authority that this member trusts for the others. */
-  default Map<Path, Instant> peerAuthorities() {
-    return Map.of();
-  }
-
   /** Returns what this member tells others about its state. The default tells nothing. */
   default OwnReport report() {
     return OwnReport.empty();

@@ -23,6 +23,7 @@ import io.metastore.core.message.PeerResponse;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
+import io.metastore.core.tls.PeerAuthorities;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.apply.LogRetention;
@@ -66,7 +67,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe.
  */
-final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
+final class RaftNode implements Node, TestHooks, MemoryBudget.Owner, PeerAuthorities {
   private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
 
   private final NodeOptions options;
@@ -355,7 +356,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   }
 
   @Override
-  public Map<Path, Instant> peerAuthorities() {
+  public Map<Path, Instant> authorityExpiries() {
     return replication.ratis().localPeer().tls().map(PeerTls::authorityExpiries).orElse(Map.of());
   }
 

@@ -14,10 +14,12 @@ import io.metastore.app.metrics.ReportFigures;
 import io.metastore.app.metrics.ServerMetrics;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.message.WatchCreateRequest;
+import io.metastore.core.tls.PeerAuthorities;
 import io.metastore.raft.Node;
 import io.metastore.raft.embedded.NodeMonitor;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +72,10 @@ final class MemberMonitor implements NodeMonitor {
 
   private PrometheusRegistry addGauges(Node node, long quotaBytes) {
     receiver.quota(quotaBytes, () -> node.storageSizes().totalBytes());
-    certificates.add("peers", node::peerCertificates, node::peerAuthorities);
+    certificates.add(
+        "peers",
+        node::peerCertificates,
+        node instanceof PeerAuthorities trusted ? trusted::authorityExpiries : Map::of);
     NodeGauges.register(registry, node);
     return registry;
   }

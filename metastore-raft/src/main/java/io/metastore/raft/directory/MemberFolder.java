@@ -98,7 +98,8 @@ public final class MemberFolder {
           && owner.clusterId() != MemberIds.clusterId(owner.founders().keySet())
           // A copy must not take the log of its original, and a log may be found by its place.
           && !LogPlace.isOfAnother(named)
-          && Files.exists(named.resolve(DataDirectory.LOG));
+          // Neither a missing log nor one on a volume of its own can be moved.
+          && Files.getFileStore(named.resolve(DataDirectory.LOG)).equals(Files.getFileStore(named));
     } catch (IOException | StartException e) {
       return false;
     }

@@ -55,9 +55,6 @@ public record ServerConfig(
   /**
    * Identity and addresses of a member.
    *
-   * @param namedDirectory absolute path of {@code --data-dir}
-   * @param dataDirectory directory of the member's files: the named one, or its {@link
-   *     MemberFolder}
    * @param clientUrls URLs on which clients are served
    * @param advertiseClientUrls URLs that clients get in the member list
    * @param peerUrls URLs on which the other members are served; none if the instance chooses
@@ -66,13 +63,29 @@ public record ServerConfig(
    */
   public record MemberSettings(
       String name,
-      Path namedDirectory,
-      Path dataDirectory,
+      Directories directories,
       List<URI> clientUrls,
       List<URI> advertiseClientUrls,
       List<URI> peerUrls,
       List<URI> advertisePeerUrls,
-      List<URI> metricsUrls) {}
+      List<URI> metricsUrls) {
+    /** Returns the absolute path of {@code --data-dir}. */
+    public Path namedDirectory() {
+      return directories.named();
+    }
+
+    /** Returns the directory of the member's files. */
+    public Path dataDirectory() {
+      return directories.data();
+    }
+  }
+
+  /**
+   * Places of a member.
+   *
+   * @param data the named directory, or its {@link MemberFolder}
+   */
+  public record Directories(Path named, Path data) {}
 
   /**
    * Settings of the storage engine and of the Raft log.
@@ -202,8 +215,8 @@ public record ServerConfig(
     return new ServerConfig(
         new MemberSettings(
             name,
-            dataDirectory,
-            MemberFolder.home(dataDirectory, dialect == Dialect.ETCD),
+            new Directories(
+                dataDirectory, MemberFolder.home(dataDirectory, dialect == Dialect.ETCD)),
             listen.clients(),
             advertised.urls(),
             automatic.isPresent() ? List.of() : peers.listenUrls(),

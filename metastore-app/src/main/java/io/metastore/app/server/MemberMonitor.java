@@ -75,7 +75,7 @@ final class MemberMonitor implements NodeMonitor {
     certificates.add(
         "peers",
         node::peerCertificates,
-        node instanceof PeerAuthorities trusted ? trusted::authorityExpiries : Map::of);
+        () -> node instanceof PeerAuthorities trusted ? trusted.authorityExpiries() : Map.of());
     NodeGauges.register(registry, node);
     return registry;
   }

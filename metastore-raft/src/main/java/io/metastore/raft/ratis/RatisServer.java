@@ -144,8 +144,8 @@ public final class RatisServer implements AutoCloseable {
                         electable,
                         options.metrics(),
                         timer,
-                        options.tuning().heartbeatInterval(),
-                        silenceMax()),
+                        new PeerSettings.Intervals(
+                            options.tuning().heartbeatInterval(), silenceMax())),
                     new PeerServer.Receivers(
                         proposals,
                         new UnappliedEntries(UnappliedEntries.BYTES_MAX, this::awaitRoom),

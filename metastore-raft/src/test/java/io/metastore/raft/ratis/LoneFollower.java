@@ -336,8 +336,7 @@ public final class LoneFollower implements AutoCloseable {
           }
         },
         TestTimer.SHARED,
-        Duration.ofSeconds(1),
-        Nodes.TIMEOUT);
+        new PeerSettings.Intervals(Duration.ofSeconds(1), Nodes.TIMEOUT));
   }
 
   private PeerServer.Receivers receivers() {

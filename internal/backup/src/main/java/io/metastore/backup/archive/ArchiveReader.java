@@ -113,8 +113,9 @@ public enum ArchiveReader {
                 manifests.silenceMillis()),
             !places.isEmpty() ? Snapshots.READABLE : awaited ? Snapshots.AWAITED : Snapshots.LOST,
             this == WHOLE ? Coverage.of(places, lastEntry) : Optional.empty(),
-            decision.isReadable() ? SeriesRole.of(decision.decision()) : SeriesRole.UNKNOWN,
-            decision.decision()));
+            new SeriesSummary.Standing(
+                decision.isReadable() ? SeriesRole.of(decision.decision()) : SeriesRole.UNKNOWN,
+                decision.decision())));
   }
 
   /** Returns the places of all readable snapshots, or only that of the newest one. */

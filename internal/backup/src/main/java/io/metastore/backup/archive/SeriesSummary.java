@@ -21,7 +21,6 @@ import java.util.stream.Stream;
  * @param origin of a series of an earlier release, only the place of the oldest snapshot
  * @param mark its end has revision 0 if no file can be read
  * @param coverage empty without a snapshot, and after a brief reading
- * @param decision the newest one; its number is 0 if a release before 0.7.0 has begun the series
  */
 public record SeriesSummary(
     ArchiveSeries series,
@@ -30,8 +29,14 @@ public record SeriesSummary(
     Log log,
     Snapshots snapshots,
     Optional<Coverage> coverage,
-    SeriesRole role,
-    LineDecision decision) {
+    Standing standing) {
+
+  /**
+   * Role of a series, and the decision that gave it.
+   *
+   * @param decision the newest one; its number is 0 if a release before 0.7.0 has begun the series
+   */
+  public record Standing(SeriesRole role, LineDecision decision) {}
 
   /** State of the snapshots of a series. */
   public enum Snapshots {
@@ -72,6 +77,14 @@ public record SeriesSummary(
     }
   }
 
+  public SeriesRole role() {
+    return standing.role();
+  }
+
+  public LineDecision decision() {
+    return standing.decision();
+  }
+
   /** Returns the name of the folder. */
   public String name() {
     return series.name();
@@ -101,12 +114,12 @@ public record SeriesSummary(
             log.intact,
             log.writtenMillis,
             log.silenceMillis);
-    return new SeriesSummary(series, origin, mark, other, snapshots, coverage, role, decision);
+    return new SeriesSummary(series, origin, mark, other, snapshots, coverage, standing);
   }
 
   SeriesSummary withDecision(LineDecision other) {
     return new SeriesSummary(
-        series, origin, mark, log, snapshots, coverage, SeriesRole.of(other), other);
+        series, origin, mark, log, snapshots, coverage, new Standing(SeriesRole.of(other), other));
   }
 
   /** Returns true if the series belongs to a history. */

@@ -85,8 +85,7 @@ record ModelSeries(
         new SeriesSummary.Log(end(), end(), Map.of(), holds, true, 0, 0),
         snapshot == null ? Snapshots.AWAITED : Snapshots.READABLE,
         coverage(),
-        SeriesRole.of(decision),
-        decision);
+        new SeriesSummary.Standing(SeriesRole.of(decision), decision));
   }
 
   /** Returns what is left of the facts in cold storage: the names of the files. */
@@ -99,8 +98,8 @@ record ModelSeries(
         new SeriesSummary.Log(none, none, Map.of(), Set.of(), false, 0, 0),
         Snapshots.LOST,
         Optional.empty(),
-        SeriesRole.UNKNOWN,
-        LineDecision.newBuilder().setNumber(decision.getNumber()).build());
+        new SeriesSummary.Standing(
+            SeriesRole.UNKNOWN, LineDecision.newBuilder().setNumber(decision.getNumber()).build()));
   }
 
   /** Returns the hash of an entry. */

@@ -52,8 +52,7 @@ final class RivalClustersTest {
         new SeriesSummary.Log(end, end, Map.of(), Set.of(), true, 0, 0),
         SeriesSummary.Snapshots.READABLE,
         Optional.of(new ArchiveSeries.Coverage(start, end)),
-        SeriesRole.of(decision),
-        decision);
+        new SeriesSummary.Standing(SeriesRole.of(decision), decision));
   }
 
   private static ArchiveChoice example(Location archive) {

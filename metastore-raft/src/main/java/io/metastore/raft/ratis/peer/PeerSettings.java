@@ -14,8 +14,6 @@ import java.util.function.BooleanSupplier;
  *
  * @param own this member's end of connections, without a handshake
  * @param electable returns false while this member must not lead
- * @param heartbeatInterval between heartbeats to a follower
- * @param silenceMax after which a member that does not answer counts as lost
  */
 public record PeerSettings(
     LocalPeer own,
@@ -24,8 +22,23 @@ public record PeerSettings(
     BooleanSupplier electable,
     NodeMetrics metrics,
     ScopeTimer timer,
-    Duration heartbeatInterval,
-    Duration silenceMax) {
+    Intervals intervals) {
+  /**
+   * Times of the exchanges.
+   *
+   * @param heartbeat between heartbeats to a follower
+   * @param silenceMax after which a member that does not answer counts as lost
+   */
+  public record Intervals(Duration heartbeat, Duration silenceMax) {}
+
+  public Duration heartbeatInterval() {
+    return intervals.heartbeat();
+  }
+
+  public Duration silenceMax() {
+    return intervals.silenceMax();
+  }
+
   public List<SocketAddress> listen() {
     return member.addresses().listen();
   }

@@ -30,7 +30,7 @@ final class CompareAndPutCommand extends MeasuringCommand {
   private static final int KEYS_MAX = 100_000;
 
   @Mixin private LoadOptions load = new LoadOptions(options);
-  @Mixin private ValueSizeOption valueSize = new ValueSizeOption();
+  @Mixin private ValueOptions values = new ValueOptions();
 
   @Option(
       names = "--watchers",
@@ -57,6 +57,11 @@ final class CompareAndPutCommand extends MeasuringCommand {
               + " keys than there are outstanding requests.")
   private long rangeKeys;
 
+  @Option(
+      names = "--random-keys",
+      description = "Update the keys of a range at random (in turns). Some updates then conflict.")
+  private boolean randomKeys;
+
   @Override
   public void check(OptionChecks checks) {
     checks.between("--watchers", watchers, 0, WATCHERS_MAX);
@@ -69,7 +74,7 @@ final class CompareAndPutCommand extends MeasuringCommand {
     int streams = (int) Math.min(watchers, options.conns());
     WatchPlan plan =
         new WatchPlan((int) watchers, 0, streams, (int) (ranges * rangeKeys), (int) rangeKeys);
-    CompareAndPuts updates = new CompareAndPuts(plan, valueSize.bytes());
+    CompareAndPuts updates = new CompareAndPuts(plan, values.values(), randomKeys);
     Duration giveUp = options.giveUp();
     WatchFleet fleet = updates.listAndWatch(run.connections());
     run.awaitCreated(fleet);
@@ -91,10 +96,13 @@ final class CompareAndPutCommand extends MeasuringCommand {
 
   private Figures result(Measurements outcome, WatchFleet fleet, long events) {
     Map<String, Object> settings = load.settings();
-    settings.put("valueSize", valueSize.bytes());
+    values.describe(settings);
     settings.put("watchers", watchers);
     settings.put("ranges", ranges);
     settings.put("rangeKeys", rangeKeys);
+    if (randomKeys) {
+      settings.put("keyOrder", "random");
+    }
     Map<String, Long> errors = new TreeMap<>(outcome.errors());
     errors.putAll(fleet.errors());
     Map<String, Object> fields = new Report(NAME, settings, outcome).figures();

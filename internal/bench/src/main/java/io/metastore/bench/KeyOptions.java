@@ -86,10 +86,7 @@ final class KeyOptions implements CheckedOptions {
 
   void describe(Map<String, Object> settings) {
     settings.put("keySize", keySize);
-    settings.put("valueSize", values().size());
-    if (values().compressible()) {
-      settings.put("compressible", true);
-    }
+    values.describe(settings);
     settings.put("keySpace", keySpace);
     settings.put("keyOrder", sequential ? "sequential" : "random");
     settings.put("seed", seed);

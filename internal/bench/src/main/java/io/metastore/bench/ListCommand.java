@@ -133,7 +133,7 @@ final class ListCommand extends MeasuringCommand {
 
   private void fill(BenchRun run) throws IOException, InterruptedException {
     KeySequence all = keys.inOrder();
-    long fitting = Math.min(all.space(), FILL_BYTES_MAX / (all.size() + keys.values().size()));
+    long fitting = Math.min(all.space(), FILL_BYTES_MAX / (all.size() + keys.values().sizeMax()));
     int puts = Math.clamp(fitting, 1, FILL_PUTS_MAX);
     Workload transactions = Workload.transactions(all, keys.values(), puts, 0);
     run.prepare("prefill", transactions, Math.ceilDiv(all.space(), puts), FILL_CLIENTS);

@@ -4,7 +4,7 @@ import picocli.CommandLine.Option;
 
 /** Option {@code --val-size}. */
 final class ValueSizeOption implements CheckedOptions {
-  private static final int VALUE_BYTES_MAX = 64 << 20;
+  static final int VALUE_BYTES_MAX = 64 << 20;
 
   @Option(
       names = "--val-size",

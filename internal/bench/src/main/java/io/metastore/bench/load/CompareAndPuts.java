@@ -29,7 +29,8 @@ import java.util.stream.IntStream;
  * the last known one, and gets the key otherwise. The latter is a conflict, not an error.
  *
  * <p>Requests take turns over the watched blocks, and within a block over its keys. So requests
- * conflict only if one is still outstanding when its key has its next turn.
+ * conflict only if one is still outstanding when its key has its next turn. With random keys, each
+ * run has another order.
  */
 public final class CompareAndPuts extends Workload {
   private static final List<String> KINDS = List.of("put", "conflict");
@@ -37,7 +38,8 @@ public final class CompareAndPuts extends Workload {
 
   private final WatchPlan plan;
   private final KeySequence keys;
-  private final int valueSize;
+  private final Values values;
+  private final KeySequence order;
 
   /** Last known mod revision of each key; 0 for a key that does not exist. */
   private final AtomicLongArray revisions;
@@ -46,11 +48,12 @@ public final class CompareAndPuts extends Workload {
   private final AtomicLongArray written;
 
   /** Creates updates of the watched keys of a plan. {@link #listAndWatch} must be called first. */
-  public CompareAndPuts(WatchPlan plan, int valueSize) {
+  public CompareAndPuts(WatchPlan plan, Values values, boolean randomKeys) {
     super(EtcdMethod.TXN);
     this.plan = plan;
     this.keys = plan.keys();
-    this.valueSize = valueSize;
+    this.values = values;
+    this.order = new KeySequence("", keys.size(), plan.blockKeys(), !randomKeys, System.nanoTime());
     this.revisions = new AtomicLongArray(plan.watchedKeys());
     this.written = new AtomicLongArray(plan.blocks());
   }
@@ -103,7 +106,7 @@ public final class CompareAndPuts extends Workload {
 
   private int keyOf(long number) {
     long block = number % plan.blocks();
-    return (int) (block * plan.blockKeys() + (number / plan.blocks()) % plan.blockKeys());
+    return (int) (block * plan.blockKeys() + order.numberFor(number / plan.blocks()));
   }
 
   private ByteString key(int key) {
@@ -114,7 +117,7 @@ public final class CompareAndPuts extends Workload {
   byte[] request(long number) {
     ByteString key = key(keyOf(number));
     // Each value differs, so that a server cannot compress the history of a key.
-    byte[] value = Values.of(ByteBuffer.allocate(Long.BYTES).putLong(number).array(), valueSize);
+    byte[] value = values.of(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
     WatchedPuts.stamp(value);
     return TxnRequest.newBuilder()
         .addCompare(

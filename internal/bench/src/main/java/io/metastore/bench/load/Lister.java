@@ -124,7 +124,10 @@ public final class Lister {
     receivedBytes += answer.bytes();
     checkEqual("the count", answer.count(), count);
     checkEqual("the number of records", answer.records(), records);
-    long valueBytes = request.getKeysOnly() ? 0 : records * values.size();
+    long valueBytes =
+        request.getKeysOnly()
+            ? 0
+            : Math.clamp(answer.valueBytes(), records * values.size(), records * values.sizeMax());
     checkEqual("the size of the values", answer.valueBytes(), valueBytes);
     return answer;
   }

@@ -11,20 +11,26 @@ import java.util.Arrays;
  * <p>So a stored value can be checked with the key alone, and a log of acknowledged keys is enough
  * to check a server after a crash.
  *
- * @param size length of a value in bytes
+ * @param size least length of a value in bytes
+ * @param sizeMax greatest length; the lengths between are equally frequent
  * @param compressible whether random bytes take turns with zeros, so that they compress to half
  */
-public record Values(int size, boolean compressible) {
+public record Values(int size, int sizeMax, boolean compressible) {
   private static final int RUN_BYTES = 64;
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
+  /** Creates a function whose values have one length. */
+  public Values(int size, boolean compressible) {
+    this(size, size, compressible);
+  }
+
   /** Returns the value of a key, in a new array. */
   byte[] of(byte[] key) {
-    byte[] value = of(key, size);
+    byte[] value = of(key, size + Math.floorMod(seed(key), sizeMax - size + 1));
     if (compressible) {
-      for (int i = RUN_BYTES; i < size; i += 2 * RUN_BYTES) {
-        Arrays.fill(value, i, Math.min(i + RUN_BYTES, size), (byte) 0);
+      for (int i = RUN_BYTES; i < value.length; i += 2 * RUN_BYTES) {
+        Arrays.fill(value, i, Math.min(i + RUN_BYTES, value.length), (byte) 0);
       }
     }
     return value;
@@ -32,10 +38,7 @@ public record Values(int size, boolean compressible) {
 
   /** Returns a value of a key that cannot be compressed, in a new array. */
   static byte[] of(byte[] key, int size) {
-    long state = 0;
-    for (byte b : key) {
-      state = KeySequence.mix(state + b + 1);
-    }
+    long state = seed(key);
     byte[] value = new byte[size];
     int i = 0;
     for (; i + Long.BYTES <= size; i += Long.BYTES) {
@@ -47,5 +50,13 @@ public record Values(int size, boolean compressible) {
       value[i] = (byte) state;
     }
     return value;
+  }
+
+  private static long seed(byte[] key) {
+    long state = 0;
+    for (byte b : key) {
+      state = KeySequence.mix(state + b + 1);
+    }
+    return state;
   }
 }

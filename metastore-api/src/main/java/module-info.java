@@ -11,6 +11,10 @@ module io.metastore.api {
 
   exports io.metastore.api;
   exports io.metastore.api.backup;
+  exports io.metastore.api.blob to
+      io.metastore.embedded,
+      io.metastore.raft,
+      io.metastore.store.rocksdb;
   exports io.metastore.api.error;
   exports io.metastore.api.file to
       io.metastore.app,

@@ -149,7 +149,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner, PeerAuthori
 
   void run(ClusterProbe probe, CloseSequence closing) throws IOException, StartException {
     long storedRevision = views.state().revision();
-    VersionGuard.start(views, directory);
+    VersionGuard.start(views, directory, engine);
     TaskScope scope = lifecycle.scope();
     StoreReplacement replacement = upkeep.newReplacement(replication, stateMachine, scope, closing);
     var listener =
@@ -198,7 +198,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner, PeerAuthori
   }
 
   private void clusterChanged() {
-    VersionGuard.changed(views, directory);
+    VersionGuard.changed(views, directory, engine);
     replication.membership().changed();
   }
 

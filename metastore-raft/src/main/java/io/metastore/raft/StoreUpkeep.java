@@ -125,7 +125,7 @@ final class StoreUpkeep {
     quota =
         new Quota(
             quotaBytes,
-            () -> engine.sizes().totalBytes(),
+            () -> engine.sizes().totalBytes() - engine.blobGarbageBytes(),
             System::nanoTime,
             contents,
             engine::reclaimSpace);

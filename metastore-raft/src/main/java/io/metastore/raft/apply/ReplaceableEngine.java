@@ -1,5 +1,6 @@
 package io.metastore.raft.apply;
 
+import io.metastore.api.blob.BlobFileEngine;
 import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
@@ -31,7 +32,7 @@ import java.util.function.Consumer;
  *
  * <p>Thread-safe like its engines. {@link #replace} and {@link #commit} belong to one thread.
  */
-public final class ReplaceableEngine implements StorageEngine {
+public final class ReplaceableEngine implements BlobFileEngine {
   /** Reference count of an engine. The current engine holds one reference to itself. */
   private final class Shared implements AutoCloseable {
     private final StorageEngine engine;
@@ -305,6 +306,29 @@ public final class ReplaceableEngine implements StorageEngine {
   public List<Runnable> verifications() {
     try (Shared shared = acquire()) {
       return shared.engine.verifications().stream().map(shared::watched).toList();
+    }
+  }
+
+  @Override
+  public void allowBlobFiles() {
+    try (Shared shared = acquire()) {
+      if (shared.engine instanceof BlobFileEngine blobs) {
+        blobs.allowBlobFiles();
+      }
+    }
+  }
+
+  @Override
+  public long blobGarbageBytes() {
+    try (Shared shared = acquire()) {
+      return shared.engine instanceof BlobFileEngine blobs ? blobs.blobGarbageBytes() : 0;
+    }
+  }
+
+  @Override
+  public boolean lacksBlobs() {
+    try (Shared shared = acquire()) {
+      return shared.engine instanceof BlobFileEngine blobs && blobs.lacksBlobs();
     }
   }
 

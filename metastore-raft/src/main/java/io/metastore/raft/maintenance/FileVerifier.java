@@ -57,6 +57,10 @@ public final class FileVerifier {
   }
 
   private void run(PublishedViews views) throws InterruptedException {
+    if (engine.lacksBlobs()) {
+      // The store has opened nevertheless, so that the other members can repair it.
+      damage.suspect();
+    }
     long dueNanos = System.nanoTime();
     while (true) {
       boolean urgent = damage.awaitSuspicion(soon.toNanos());

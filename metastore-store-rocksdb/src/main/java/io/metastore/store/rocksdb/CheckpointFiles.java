@@ -16,20 +16,24 @@ import java.util.stream.Stream;
  * checkpoint without it is incomplete.
  *
  * <p>Each line has a file's name, length and CRC32C. Data files have no CRC32C here: computing it
- * would read gigabytes, which the hard links avoid. Each of their blocks has its own checksum,
+ * would read gigabytes, which the hard links avoid. Each of their blocks or values has its own checksum,
  * which {@link CheckpointRestorer} verifies. The last line is the CRC32C of the lines before.
  * Stateless.
  */
 final class CheckpointFiles {
   private static final String LIST = "CHECKPOINT";
   private static final String HEADER = "rocksdb checkpoint 1";
-  private static final String DATA = ".sst";
+  private static final String TABLE = ".sst";
   private static final String UNCHECKED = "-";
+
+  // The first entry if there are blob files. Earlier releases take it for a missing file, and print
+  // it in their refusal.
+  private static final String WITH_BLOBS = "ENGINE format 2, which needs MetaStore 0.8.0 or later";
 
   private CheckpointFiles() {}
 
   static boolean isData(String name) {
-    return name.endsWith(DATA);
+    return name.endsWith(TABLE) || BlobFile.isBlob(name);
   }
 
   /** Writes the list of all files in the directory. */
@@ -37,7 +41,11 @@ final class CheckpointFiles {
     StringBuilder text = new StringBuilder(HEADER).append('\n');
     try (Stream<Path> files = Files.list(directory)) {
       // A list from an earlier call is not an entry of the new one.
-      for (Path file : files.filter(file -> !file.endsWith(LIST)).sorted().toList()) {
+      List<Path> listed = files.filter(file -> !file.endsWith(LIST)).sorted().toList();
+      if (listed.stream().map(Path::toString).anyMatch(BlobFile::isBlob)) {
+        text.append(WITH_BLOBS).append('\n');
+      }
+      for (Path file : listed) {
         text.append(line(file)).append('\n');
       }
     }
@@ -101,7 +109,6 @@ final class CheckpointFiles {
     if (!Arrays.equals(content, seal(body)) || !body.startsWith(HEADER + "\n")) {
       throw new StorageException(list + " is damaged; take another checkpoint");
     }
-    List<String> lines = body.lines().toList();
-    return lines.subList(1, lines.size());
+    return body.lines().skip(1).filter(line -> !line.equals(WITH_BLOBS)).toList();
   }
 }

@@ -45,7 +45,11 @@ final class CheckpointRestorer {
       }
       // Marked as a store last: the directory of an interrupted restore does not open.
       StoreMarkers.beginCreation(directory);
-      StoreMarkers.endCreation(directory);
+      if (files.stream().anyMatch(BlobFile::isBlob)) {
+        StoreMarkers.allowBlobFiles(directory);
+      } else {
+        StoreMarkers.endCreation(directory);
+      }
       DurableFiles.syncName(directory);
       clears = false;
     } catch (IOException e) {
@@ -75,14 +79,14 @@ final class CheckpointRestorer {
 
   /** Takes files from a queue and verifies them. Empties the queue if one is damaged. */
   private static Optional<RocksDBException> firstDamage(
-      Queue<Path> files, BooleanSupplier interrupted) {
+      Queue<Path> files, Database database, BooleanSupplier interrupted) {
     try {
       while (!interrupted.getAsBoolean()) {
         Path file = files.poll();
         if (file == null) {
           break;
         }
-        FileChecks.verify(file);
+        FileChecks.verify(file, database);
       }
       return Optional.empty();
     } catch (RocksDBException e) {
@@ -99,8 +103,8 @@ final class CheckpointRestorer {
       try (ExecutorService second =
           Executors.newSingleThreadExecutor(
               Thread.ofPlatform().daemon().name("rocksdb-verify").factory())) {
-        var other = CompletableFuture.supplyAsync(() -> firstDamage(files, interrupted), second);
-        Optional<RocksDBException> damage = firstDamage(files, interrupted).or(other::join);
+        var other = CompletableFuture.supplyAsync(() -> firstDamage(files, database, interrupted), second);
+        Optional<RocksDBException> damage = firstDamage(files, database, interrupted).or(other::join);
         if (damage.isPresent()) {
           throw damage.get();
         }

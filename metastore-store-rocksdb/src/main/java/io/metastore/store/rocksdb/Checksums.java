@@ -19,6 +19,11 @@ final class Checksums {
     return Long.toHexString(crc.getValue());
   }
 
+  /** Returns a checksum in the form that RocksDB's files have (util/crc32c.h). */
+  static int masked(CRC32C crc) {
+    return Integer.rotateRight((int) crc.getValue(), 15) + 0xa282ead8;
+  }
+
   /**
    * Returns the checksum of a file's first bytes. It reads in pieces, because a manifest has the
    * first and last key of each data file, and so may be larger than the heap.

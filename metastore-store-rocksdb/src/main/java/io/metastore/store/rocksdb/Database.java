@@ -1,5 +1,7 @@
 package io.metastore.store.rocksdb;
 
+import java.util.stream.Collectors;
+import org.rocksdb.MutableColumnFamilyOptions;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageOptions;
@@ -62,13 +64,19 @@ final class Database implements AutoCloseable {
   private static Database open(
       Path directory, RocksDbSettings settings, boolean create, Access access) {
     NativeLibrary.load();
+    boolean blobs = access == Access.WRITE && !create && StoreMarkers.allowsBlobFiles(directory);
     NativeOptions options = new NativeOptions(settings, create);
     List<ColumnFamilyHandle> handles = new ArrayList<>();
     boolean opened = false;
     try {
       List<ColumnFamilyDescriptor> families = new ArrayList<>();
       for (Keyspace keyspace : Keyspace.values()) {
-        families.add(new ColumnFamilyDescriptor(name(keyspace), options.family(keyspace)));
+        families.add(
+            new ColumnFamilyDescriptor(
+                name(keyspace),
+                options
+                    .family(keyspace)
+                    .setEnableBlobFiles(blobs && NativeOptions.BLOB_KEYSPACES.contains(keyspace))));
       }
       families.add(
           new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, options.unusedFamily()));
@@ -133,6 +141,35 @@ final class Database implements AutoCloseable {
   /** Returns the column families of all keyspaces, and RocksDB's default one. */
   List<ColumnFamilyHandle> families() {
     return List.of(families);
+  }
+
+  /** Returns the column families that may have blob files. */
+  List<ColumnFamilyHandle> blobFamilies() {
+    return NativeOptions.BLOB_KEYSPACES.stream().map(this::family).toList();
+  }
+
+  Set<Integer> blobFamilyIds() {
+    return blobFamilies().stream().map(ColumnFamilyHandle::getID).collect(Collectors.toSet());
+  }
+
+  /** Changes options of a family until the database is closed. Each has the form name=value. */
+  void change(ColumnFamilyHandle family, String... options) throws RocksDBException {
+    String[] names = new String[options.length];
+    String[] values = new String[options.length];
+    for (int i = 0; i < options.length; i++) {
+      int sign = options[i].indexOf('=');
+      names[i] = options[i].substring(0, sign);
+      values[i] = options[i].substring(sign + 1);
+    }
+    try {
+      // The public builder writes each fraction with a decimal point, which a locale may not have.
+      var ofTexts =
+          MutableColumnFamilyOptions.class.getDeclaredConstructor(String[].class, String[].class);
+      ofTexts.setAccessible(true);
+      rocks.setOptions(family, ofTexts.newInstance(names, values));
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("RocksDB's binding has changed", e);
+    }
   }
 
   /** Closes RocksDB, which waits for its background work, and frees all native objects. */

@@ -44,13 +44,37 @@ record FileChecks(Path directory, Database database, Gate gate) {
 
   /** Returns the data files that a database uses. */
   static List<Path> dataFiles(Path directory, Database database) {
-    return database.rocks().getLiveFilesMetaData().stream()
-        .map(file -> directory.resolve(file.fileName().replace("/", "")))
-        .toList();
+    try {
+      return database.rocks().getLiveFiles(/* flushMemtable= */ false).files.stream()
+          .filter(CheckpointFiles::isData)
+          .map(name -> directory.resolve(name.replace("/", "")))
+          .toList();
+    } catch (RocksDBException e) {
+      throw RocksDbErrors.using(directory, "list files", e);
+    }
+  }
+
+  /** Returns true if the blob files lack bytes. The caller is inside the gate. */
+  boolean lacksBlobs() throws RocksDBException {
+    List<Path> files;
+    long missing;
+    // A merge may change the files meanwhile.
+    do {
+      files = dataFiles(directory, database);
+      missing = database.rocks().getAggregatedLongProperty("rocksdb.live-blob-file-size");
+      for (Path file : files) {
+        missing -= BlobFile.isBlob(file.toString()) ? file.toFile().length() : 0;
+      }
+    } while (missing != 0 && !files.equals(dataFiles(directory, database)));
+    return missing != 0;
   }
 
   /** Checks all blocks of a data file. */
-  static void verify(Path file) throws RocksDBException {
+  static void verify(Path file, Database database) throws RocksDBException {
+    if (BlobFile.isBlob(file.toString())) {
+      BlobFile.verify(file, database.blobFamilyIds());
+      return;
+    }
     try (Options options =
             new Options().setTableFormatConfig(new BlockBasedTableConfig().setNoBlockCache(true));
         SstFileReader reader = new SstFileReader(options)) {
@@ -61,7 +85,7 @@ record FileChecks(Path directory, Database database, Gate gate) {
 
   private void checkData(Path file) {
     try {
-      verify(file);
+      verify(file, database);
     } catch (RocksDBException e) {
       // A merge may remove the file at any time, but takes it from the list first.
       boolean missing = Files.notExists(file);
@@ -101,8 +125,7 @@ record FileChecks(Path directory, Database database, Gate gate) {
       }
       CRC32C crc = new CRC32C();
       crc.update(block, records.position(), typeAndBody);
-      // The file has the checksum in a masked form (util/crc32c.h).
-      if (Integer.rotateRight((int) crc.getValue(), 15) + 0xa282ead8 != expected) {
+      if (Checksums.masked(crc) != expected) {
         return false;
       }
       records.position(records.position() + typeAndBody);

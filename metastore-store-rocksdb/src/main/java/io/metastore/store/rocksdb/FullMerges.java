@@ -24,15 +24,17 @@ final class FullMerges {
   private final Database database;
   private final Gate gate;
   private final Runnable flush;
+  private final BlobCollector blobs;
   private final ReentrantLock running = new ReentrantLock();
   // The merge that has not begun yet, if there is one.
   private final AtomicReference<@Nullable CompletableFuture<Void>> next = new AtomicReference<>();
 
-  FullMerges(Path directory, Database database, Gate gate, Runnable flush) {
+  FullMerges(Path directory, Database database, Gate gate, Runnable flush, BlobCollector blobs) {
     this.directory = directory;
     this.database = database;
     this.gate = gate;
     this.flush = flush;
+    this.blobs = blobs;
   }
 
   /** Returns the end of a merge that begins after this call. */
@@ -51,9 +53,10 @@ final class FullMerges {
     return running.isLocked();
   }
 
-  /** Ends the running merge early. Called once, after the gate was closed. */
+  /** Ends the running merge and collection early. Called once, after the gate was closed. */
   void cancel() {
     database.options().fullMerge().setCanceled(true);
+    database.options().collection().setCanceled(true);
   }
 
   private void run(CompletableFuture<Void> merged) {
@@ -89,6 +92,8 @@ final class FullMerges {
           LOG.warn("some files in {} are not merged: that needs {} free bytes", directory, needed);
         }
       }
+      // Only these merges have told RocksDB which values in its blob files are dead.
+      blobs.collect(BlobSpace::hasGarbage);
     } catch (RocksDBException e) {
       throw RocksDbErrors.using(directory, "merge files", e);
     } finally {

@@ -1,5 +1,6 @@
 package io.metastore.store.rocksdb;
 
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import io.metastore.api.storage.Keyspace;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -36,6 +37,12 @@ import org.rocksdb.WriteOptions;
  * behind them, which must outlive the database. Not thread-safe.
  */
 final class NativeOptions implements AutoCloseable {
+  /** The keyspaces with the values of clients. */
+  static final List<Keyspace> BLOB_KEYSPACES = List.of(Keyspace.CURRENT, Keyspace.VERSIONS);
+
+  /** Smaller values stay beside their keys, where several share a block and its compression. */
+  static final int BLOB_BYTES_MIN = 3 << 10;
+
   private static final long MIB = 1L << 20;
 
   // Files are written in small and frequent steps. A sync of the Raft log waits for all that the
@@ -54,6 +61,7 @@ final class NativeOptions implements AutoCloseable {
   private final WriteOptions write;
   private final FlushOptions flush;
   private final CompactRangeOptions fullMerge;
+  private final CompactRangeOptions collection;
 
   NativeOptions(RocksDbSettings settings, boolean create) {
     this.settings = settings;
@@ -72,6 +80,12 @@ final class NativeOptions implements AutoCloseable {
     flush = own(new FlushOptions().setWaitForFlush(true));
     // The flag must exist before a merge begins, so that the close can set it.
     fullMerge = own(new CompactRangeOptions().setCanceled(false));
+    // RocksDB moves only the values whose keys a merge passes, so it must pass the last level too.
+    collection =
+        own(
+            new CompactRangeOptions()
+                .setCanceled(false)
+                .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized));
   }
 
   private static ColumnFamilyOptions withoutSetters() {
@@ -116,6 +130,8 @@ final class NativeOptions implements AutoCloseable {
         // would exceed a small limit.
         .setTableCacheNumshardbits(tableShardBits())
         .setMaxFileOpeningThreads(2)
+        // RocksDB reads each value of a blob file by itself. The kernel must read ahead for a scan.
+        .setAdviseRandomOnOpen(false)
         // Reading the statistics of every file would make opening slow.
         .setSkipStatsUpdateOnDbOpen(true)
         // A reader's thread that closes a view or cursor must not spend time on deleting files.
@@ -220,6 +236,10 @@ final class NativeOptions implements AutoCloseable {
             .setMaxWriteBufferNumber(4)
             // Files of a flush are soon merged, and compression would slow down gets.
             .setCompressionPerLevel(compression(CompressionType.NO_COMPRESSION))
+            // These apply once the store may have blob files. No merge compresses those later.
+            .setMinBlobSize(BLOB_BYTES_MIN)
+            .setBlobFileSize(BlobSpace.FILE_BYTES)
+            .setBlobCompressionType(settings.files().compression())
             // Files are not rewritten because of their age.
             .setTtl(0)
             .setPeriodicCompactionSeconds(0));
@@ -246,6 +266,10 @@ final class NativeOptions implements AutoCloseable {
 
   CompactRangeOptions fullMerge() {
     return fullMerge;
+  }
+
+  CompactRangeOptions collection() {
+    return collection;
   }
 
   Cache cache() {

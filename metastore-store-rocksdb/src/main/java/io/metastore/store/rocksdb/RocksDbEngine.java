@@ -1,5 +1,7 @@
 package io.metastore.store.rocksdb;
 
+import org.rocksdb.ColumnFamilyHandle;
+import io.metastore.api.blob.BlobFileEngine;
 import io.metastore.api.file.DurableFiles;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageException;
@@ -19,10 +21,11 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.RocksDBException;
 
 /** Storage engine on an open RocksDB. Thread-safe as {@link StorageEngine} says. */
-final class RocksDbEngine implements StorageEngine {
+final class RocksDbEngine implements BlobFileEngine {
   private final Path directory;
   private final Database database;
   private final FullMerges merges;
+  private final BlobCollector blobs;
 
   // Entered by a call for its duration, and by a view from its opening until it is freed.
   private final CompletableFuture<Void> empty = new CompletableFuture<>();
@@ -40,12 +43,18 @@ final class RocksDbEngine implements StorageEngine {
   // One flush runs at a time, as each writes the manifest's checksum.
   private final ReentrantLock flushLock = new ReentrantLock();
 
+  private final ReentrantLock formatLock = new ReentrantLock();
+  // Guarded by formatLock.
+  private boolean writesBlobs;
+
   private RocksDbEngine(Path directory, Database database) {
+    this.writesBlobs = StoreMarkers.allowsBlobFiles(directory);
     this.directory = directory;
     this.database = database;
     this.fileRate =
         new FileWriteRate(database.options().fileRate(), this::isStalled, this::backlogBytes);
-    this.merges = new FullMerges(directory, database, gate, this::flush);
+    this.blobs = new BlobCollector(directory, database, gate);
+    this.merges = new FullMerges(directory, database, gate, this::flush, blobs);
   }
 
   static RocksDbEngine open(Path directory, RocksDbSettings settings) {
@@ -66,8 +75,9 @@ final class RocksDbEngine implements StorageEngine {
         StoreMarkers.endCreation(real);
       }
       ManifestChecksum.write(real);
+      RocksDbEngine engine = new RocksDbEngine(directory, database);
       opened = true;
-      return new RocksDbEngine(directory, database);
+      return engine;
     } catch (IOException e) {
       throw new StorageException(
           "cannot write " + directory + " (" + e + "); free space or make it writable", e);
@@ -96,6 +106,7 @@ final class RocksDbEngine implements StorageEngine {
     try (var encoded = new org.rocksdb.WriteBatch(BatchEncoder.capacityBytes(batch))) {
       batch.forEach(new BatchEncoder(directory, database, encoded));
       fileRate.addCommit(batch.bytes());
+      blobs.beforeCommit();
       database.rocks().write(database.options().write(), encoded);
     } catch (RocksDBException e) {
       throw RocksDbErrors.using(directory, "commit", e);
@@ -217,6 +228,38 @@ final class RocksDbEngine implements StorageEngine {
   @Override
   public List<Runnable> verifications() {
     return whileOpen("list files", new FileChecks(directory, database, gate)::steps);
+  }
+
+  @Override
+  public void allowBlobFiles() {
+    enter();
+    formatLock.lock();
+    try {
+      if (!writesBlobs) {
+        // The marker comes first, so that no earlier release can open a store with such a file.
+        StoreMarkers.allowBlobFiles(directory);
+        for (ColumnFamilyHandle family : database.blobFamilies()) {
+          database.change(family, "enable_blob_files=true");
+        }
+        writesBlobs = true;
+      }
+    } catch (IOException | RocksDBException e) {
+      throw new StorageException(
+          "cannot raise the format of " + directory + " (" + e + "); free space or make it writable", e);
+    } finally {
+      formatLock.unlock();
+      gate.leave();
+    }
+  }
+
+  @Override
+  public long blobGarbageBytes() {
+    return whileOpen("read sizes", () -> RocksDbFigures.blobGarbageBytes(database));
+  }
+
+  @Override
+  public boolean lacksBlobs() {
+    return whileOpen("list files", new FileChecks(directory, database, gate)::lacksBlobs);
   }
 
   @Override

@@ -1,5 +1,8 @@
 package io.metastore.store.rocksdb;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import java.nio.file.Files;
 import io.metastore.api.storage.StorageException;
 import java.nio.file.Path;
 import org.rocksdb.RocksDBException;
@@ -10,6 +13,9 @@ final class RocksDbErrors {
   /** Advice for a member of a cluster, whose peers have the lost data, and for a single server. */
   static final String DAMAGE_ADVICE =
       "; replace this member by an empty one, which its peers fill, or restore a backup";
+
+  private static final Pattern UNOPENED_BLOB =
+      Pattern.compile("While open a file for random read: .*/(\\d+\\.blob)");
 
   private RocksDbErrors() {}
 
@@ -40,7 +46,7 @@ final class RocksDbErrors {
   /** Returns the exception for a failure of an open engine. */
   static StorageException using(Path directory, String action, RocksDBException e) {
     String problem = "cannot " + action + " in " + directory + ": " + text(e);
-    return isDamage(e) || isUnreadable(e)
+    return isDamage(e) || isUnreadable(e) || isMissingBlob(directory, e)
         ? StorageException.damage(problem + DAMAGE_ADVICE, e)
         : new StorageException(problem + "; check free space and the health of the disk", e);
   }
@@ -59,6 +65,12 @@ final class RocksDbErrors {
   /** Returns true if the disk fails to read a part of an open file, as at a bad sector. */
   private static boolean isUnreadable(RocksDBException e) {
     return text(e).contains("While pread");
+  }
+
+  /** RocksDB opens a blob file at its first read. The binding has no code for a missing file. */
+  private static boolean isMissingBlob(Path directory, RocksDBException e) {
+    Matcher file = UNOPENED_BLOB.matcher(text(e));
+    return file.find() && Files.notExists(directory.resolve(file.group(1)));
   }
 
   static String text(RocksDBException e) {

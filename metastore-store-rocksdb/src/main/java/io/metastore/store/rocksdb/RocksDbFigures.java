@@ -16,12 +16,14 @@ import org.rocksdb.TickerType;
  * is cheap. Stateless.
  */
 final class RocksDbFigures {
+  private static final String BLOB_GARBAGE = "rocksdb.live-blob-file-garbage-size";
+
   // Sums over all families.
   private static final Map<String, String> PROPERTIES =
       Map.of(
           "memtable_bytes", "rocksdb.cur-size-all-mem-tables",
-          "data_file_bytes", "rocksdb.total-sst-files-size",
-          "live_data_file_bytes", "rocksdb.live-sst-files-size",
+          "blob_garbage_bytes", BLOB_GARBAGE,
+          "blob_files", "rocksdb.num-blob-files",
           "pending_compaction_bytes", "rocksdb.estimate-pending-compaction-bytes",
           "pending_compactions", "rocksdb.compaction-pending",
           "pending_flushes", "rocksdb.mem-table-flush-pending",
@@ -59,12 +61,21 @@ final class RocksDbFigures {
   static StorageSizes sizes(Database database) throws RocksDBException {
     RocksDB rocks = database.rocks();
     long memory = rocks.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
-    long files = rocks.getAggregatedLongProperty("rocksdb.total-sst-files-size");
+    long total = memory + fileBytes(rocks, "total");
     // Not estimate-live-data-size, which counts only one of several files whose ranges overlap.
-    long live = rocks.getAggregatedLongProperty("rocksdb.live-sst-files-size");
-    long total = memory + files;
-    // A flush may end between the readings.
-    return new StorageSizes(total, Math.min(total, live + memory));
+    long live = fileBytes(rocks, "live") - blobGarbageBytes(database);
+    // A flush or a merge may end between the readings.
+    return new StorageSizes(total, Math.clamp(live + memory, 0, total));
+  }
+
+  /** Returns the size of the "live" data files, or the "total" with those that cursors keep. */
+  private static long fileBytes(RocksDB rocks, String which) throws RocksDBException {
+    return rocks.getAggregatedLongProperty("rocksdb." + which + "-sst-files-size")
+        + rocks.getAggregatedLongProperty("rocksdb." + which + "-blob-file-size");
+  }
+
+  static long blobGarbageBytes(Database database) throws RocksDBException {
+    return database.rocks().getAggregatedLongProperty(BLOB_GARBAGE);
   }
 
   /** Returns true while RocksDB delays or stops commits, because flushes or merges are behind. */
@@ -79,7 +90,7 @@ final class RocksDbFigures {
 
   // RocksDB reports the number of files for each level only, and as text.
   private static long dataFiles(Database database) throws RocksDBException {
-    long files = 0;
+    long files = database.rocks().getAggregatedLongProperty("rocksdb.num-blob-files");
     for (ColumnFamilyHandle family : database.families()) {
       for (int level = 0; level < LEVELS; level++) {
         files +=
@@ -101,6 +112,8 @@ final class RocksDbFigures {
     }
     Statistics counters = database.options().statistics();
     COUNTERS.forEach((name, ticker) -> figures.put(name, counters.getTickerCount(ticker)));
+    figures.put("data_file_bytes", fileBytes(rocks, "total"));
+    figures.put("live_data_file_bytes", fileBytes(rocks, "live"));
     figures.put("data_files", dataFiles(database));
     figures.put("slow_reads", database.latency().isSlow() ? 1L : 0L);
     figures.put("block_cache_bytes", database.options().cache().getUsage());

@@ -23,9 +23,13 @@ final class StoreMarkers {
   private static final String NEW_MARKER = "ENGINE.new";
   private static final byte[] CONTENT = "rocksdb 1\n".getBytes(StandardCharsets.US_ASCII);
 
+  // Format 2 may have blob files.
+  private static final byte[] WITH_BLOBS =
+      "rocksdb 2\nrelease=0.8.0\n".getBytes(StandardCharsets.US_ASCII);
+
   // A later format must name the first release that reads it in its second line.
   private static final Pattern NEWER =
-      Pattern.compile("rocksdb ([2-9]|[1-9]\\d+)\n(?:release=(\\p{Graph}+)\n)?");
+      Pattern.compile("rocksdb ([3-9]|[1-9]\\d+)\n(?:release=(\\p{Graph}+)\n)?");
 
   private StoreMarkers() {}
 
@@ -41,7 +45,7 @@ final class StoreMarkers {
     try {
       if (Files.exists(directory.resolve(MARKER))) {
         byte[] content = Files.readAllBytes(directory.resolve(MARKER));
-        if (!Arrays.equals(content, CONTENT)) {
+        if (!Arrays.equals(content, CONTENT) && !Arrays.equals(content, WITH_BLOBS)) {
           throw unknown(directory.resolve(MARKER), content);
         }
         return false;
@@ -91,6 +95,21 @@ final class StoreMarkers {
   /** Marks the store as complete. */
   static void endCreation(Path directory) throws IOException {
     DurableFiles.replace(directory.resolve(NEW_MARKER), directory.resolve(MARKER));
+  }
+
+  /** Returns true if a complete store may have blob files. */
+  static boolean allowsBlobFiles(Path directory) {
+    try {
+      return Arrays.equals(Files.readAllBytes(directory.resolve(MARKER)), WITH_BLOBS);
+    } catch (IOException e) {
+      throw new StorageException("cannot read " + directory + " (" + e + "); make it readable", e);
+    }
+  }
+
+  /** Marks a store as complete, and as one that may have blob files. */
+  static void allowBlobFiles(Path directory) throws IOException {
+    DurableFiles.write(directory.resolve(NEW_MARKER), WITH_BLOBS);
+    endCreation(directory);
   }
 
   static boolean isEmpty(Path directory) throws IOException {

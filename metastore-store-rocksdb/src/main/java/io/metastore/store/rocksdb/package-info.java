@@ -8,6 +8,9 @@
  * which delays their release until the last user has left, whichever thread closes the engine, a
  * view or a cursor.
  *
+ * <p>Once the member allows it, large values go into blob files, which merges do not rewrite (ADR
+ * 102).
+ *
  * <p>The engine's directory is RocksDB's with two more files: {@code ENGINE} marks it as a store of
  * this engine, and {@code FLUSHED} holds a checksum of RocksDB's list of data files. A checkpoint
  * is a directory of RocksDB files, hard-linked where possible, with a list of them in {@code

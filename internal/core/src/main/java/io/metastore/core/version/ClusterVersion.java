@@ -46,13 +46,16 @@ public enum ClusterVersion {
   V5(5, "0.3.0", 4, List.of("etcdserverpb.Member.metastore_replica")),
 
   /** A backup may consist of the files of the engine's checkpoint. */
-  V6(6, "0.5.0", 4, List.of());
+  V6(6, "0.5.0", 4, List.of()),
+
+  /** RocksDB may keep large values in blob files. */
+  V7(7, "0.8.0", 4, List.of());
 
   /** The oldest version that this release supports. */
   public static final ClusterVersion OLDEST = V2;
 
   /** The newest version that this release supports, and that of a new cluster. */
-  public static final ClusterVersion NEWEST = V6;
+  public static final ClusterVersion NEWEST = V7;
 
   private final int number;
   private final String release;

@@ -1,0 +1,64 @@
+package io.metastore.store.rocksdb;
+
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Sizes of a column family with blob files, and the rules for their garbage collection (ADR 102).
+ *
+ * @param files number of blob files
+ * @param bytes their size
+ * @param garbageBytes the part of that size which no key refers to any more
+ * @param tableBytes size of the family's other files, which each step of a collection rewrites
+ */
+record BlobSpace(long files, long bytes, long garbageBytes, long tableBytes) {
+  /** Size at which RocksDB begins the next blob file. */
+  static final long FILE_BYTES = 32L << 20;
+
+  private static final long STEP_BYTES_MIN = 2 * FILE_BYTES;
+
+  /** With less garbage, most of the oldest values of a small store would still be live. */
+  private static final long GARBAGE_BYTES_FREE = 64L << 20;
+
+  private static final double GARBAGE_PER_LIVE_BYTE = 0.4;
+
+  /** With less garbage, a collection would write very much for each byte that it frees. */
+  private static final int GARBAGE_SHARE_MIN = 16;
+
+  // Each flush makes a file, however small, and a single live value keeps it.
+  private static final int FILES_FREE = 64;
+  private static final long MEAN_FILE_BYTES_MIN = 2L << 20;
+
+  static BlobSpace of(RocksDB rocks, ColumnFamilyHandle family) throws RocksDBException {
+    return new BlobSpace(
+        rocks.getLongProperty(family, "rocksdb.num-blob-files"),
+        rocks.getLongProperty(family, "rocksdb.live-blob-file-size"),
+        rocks.getLongProperty(family, "rocksdb.live-blob-file-garbage-size"),
+        rocks.getLongProperty(family, "rocksdb.live-sst-files-size"));
+  }
+
+  /** Returns true if a collection is due without a request, on a disk with so many free bytes. */
+  boolean isDue(long freeBytes) {
+    long live = bytes - garbageBytes + tableBytes;
+    return garbageBytes > GARBAGE_BYTES_FREE + GARBAGE_PER_LIVE_BYTE * live
+        || (garbageBytes > freeBytes / 2 && garbageBytes > live / GARBAGE_SHARE_MIN)
+        || files > FILES_FREE + (bytes + tableBytes) / MEAN_FILE_BYTES_MIN;
+  }
+
+  /** Returns true if a request to free space has something to gain. */
+  boolean hasGarbage() {
+    return garbageBytes > bytes / 100;
+  }
+
+  /** Returns the number of the oldest files that the next step empties. */
+  long stepFiles() {
+    double share = (double) Math.max(STEP_BYTES_MIN, tableBytes) / bytes;
+    return Math.min(files, (long) Math.ceil(files * share));
+  }
+
+  /** Returns the most that this step writes before it frees anything. */
+  long stepBytesMax() {
+    return tableBytes + Math.min(bytes - garbageBytes, stepFiles() * FILE_BYTES);
+  }
+}

@@ -24,7 +24,7 @@ static bool is_table(int descriptor) {
   char entry[32];
   char name[PATH_MAX] = "";
   snprintf(entry, sizeof entry, "/proc/self/fd/%d", descriptor);
-  return readlink(entry, name, sizeof name - 1) > 0 && fnmatch("*.sst", name, 0) == 0;
+  return readlink(entry, name, sizeof name - 1) > 0 && (fnmatch("*.sst", name, 0) == 0 || fnmatch("*.blob", name, 0) == 0);
 }
 
 ssize_t pread64(int descriptor, void *buffer, size_t bytes, off64_t offset) {

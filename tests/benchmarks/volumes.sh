@@ -80,7 +80,7 @@ keep_cached() {
   while [ -e "$WORK/running" ]; do
     if ((++second % 30 == 0)); then
       # A file that is deleted meanwhile is no failure.
-      chrt --idle 0 find "$WORK"/volumes/*/data -type f \( -name db -o -name '*.sst' \) -exec cat {} + &>/dev/null || true
+      chrt --idle 0 find "$WORK"/volumes/*/data -type f \( -name db -o -name '*.sst' -o -name '*.blob' \) -exec cat {} + &>/dev/null || true
     fi
     sleep 1
   done

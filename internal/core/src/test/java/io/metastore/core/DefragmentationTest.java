@@ -1,5 +1,6 @@
 package io.metastore.core;
 
+import io.metastore.api.storage.StorageSizes;
 import static io.metastore.core.StoreRig.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -30,6 +31,18 @@ final class DefragmentationTest {
       assertFalse(done.isDone());
       rig.reclaimed.complete(null);
       assertEquals(Future.State.SUCCESS, done.state());
+    }
+  }
+
+  @Test
+  void aMemberWithRoomFreesOnlyMuchUnusedSpace() throws Exception {
+    try (StoreRig rig = new StoreRig(folder)) {
+      rig.sizes = new StorageSizes(500, 490);
+      rig.store.defragment(TIMEOUT).get();
+      assertEquals(0, rig.reclaims);
+      rig.sizes = new StorageSizes(500, 400);
+      assertEquals(Future.State.SUCCESS, rig.store.defragment(TIMEOUT).state());
+      assertEquals(1, rig.reclaims);
     }
   }
 

@@ -110,6 +110,8 @@ final class StoreRig implements AutoCloseable {
   final FakeConsensus consensus = new FakeConsensus();
   final Deque<Runnable> scans = new ArrayDeque<>();
   final CompletableFuture<Void> reclaimed = new CompletableFuture<>();
+  int reclaims;
+  StorageSizes sizes = new StorageSizes(500, 200);
   final SlowDisk disk;
   final CountingEngine engine;
   final PublishedStore published;
@@ -175,12 +177,17 @@ final class StoreRig implements AutoCloseable {
         leases(),
         executor,
         new ReplicatedStore.Maintenance(
-            () -> new StorageSizes(500, 200),
+            () -> sizes,
             new Compactor(published::acquire, System::nanoTime),
             new Quota(
-                quotaBytes, () -> 500, System::nanoTime, (cost, quota) -> false, () -> reclaimed),
+                quotaBytes, () -> 500, System::nanoTime, (cost, quota) -> false, this::reclaim),
             Engines.snapshots(published::acquire)),
         settings);
+  }
+
+  private CompletableFuture<Void> reclaim() {
+    reclaims++;
+    return reclaimed;
   }
 
   /** Returns a hub without watchers. */

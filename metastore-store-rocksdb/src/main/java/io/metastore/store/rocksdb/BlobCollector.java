@@ -128,7 +128,7 @@ final class BlobCollector {
           family,
           "enable_blob_garbage_collection=true",
           "blob_garbage_collection_age_cutoff=" + millionths + "e-6");
-      database.rocks().compactRange(family, null, null, database.options().collection());
+      database.rocks().compactRange(family, null, null, database.options().fullMerge());
     } finally {
       database.change(family, "enable_blob_garbage_collection=false");
     }

@@ -56,7 +56,6 @@ final class FullMerges {
   /** Ends the running merge and collection early. Called once, after the gate was closed. */
   void cancel() {
     database.options().fullMerge().setCanceled(true);
-    database.options().collection().setCanceled(true);
   }
 
   private void run(CompletableFuture<Void> merged) {

@@ -61,7 +61,6 @@ final class NativeOptions implements AutoCloseable {
   private final WriteOptions write;
   private final FlushOptions flush;
   private final CompactRangeOptions fullMerge;
-  private final CompactRangeOptions collection;
 
   NativeOptions(RocksDbSettings settings, boolean create) {
     this.settings = settings;
@@ -79,9 +78,8 @@ final class NativeOptions implements AutoCloseable {
     write = own(new WriteOptions().setDisableWAL(true));
     flush = own(new FlushOptions().setWaitForFlush(true));
     // The flag must exist before a merge begins, so that the close can set it.
-    fullMerge = own(new CompactRangeOptions().setCanceled(false));
-    // RocksDB moves only the values whose keys a merge passes, so it must pass the last level too.
-    collection =
+    // The last level is merged too: RocksDB frees or moves only the blobs whose keys a merge passes.
+    fullMerge =
         own(
             new CompactRangeOptions()
                 .setCanceled(false)
@@ -266,10 +264,6 @@ final class NativeOptions implements AutoCloseable {
 
   CompactRangeOptions fullMerge() {
     return fullMerge;
-  }
-
-  CompactRangeOptions collection() {
-    return collection;
   }
 
   Cache cache() {

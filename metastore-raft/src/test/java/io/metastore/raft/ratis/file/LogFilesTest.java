@@ -129,6 +129,22 @@ final class LogFilesTest {
   }
 
   @Test
+  void zerosAreNotWrittenBetweenLargeSyncs() throws Exception {
+    try (SegmentedRaftLogOutputStream out =
+        new SegmentedRaftLogOutputStream(
+            open.toFile(), false, 64 << 20, 256 << 10, ByteBuffer.allocateDirect(512 << 10))) {
+      out.write(entry(2, 300 << 10));
+      out.flush();
+      out.write(entry(3));
+      out.flush();
+      assertEquals(LogSegmentFile.of(open).orElseThrow().read().end(), length(open));
+      out.write(entry(4));
+      out.flush();
+      assertTrue(length(open) > LogSegmentFile.of(open).orElseThrow().read().end() + (200 << 10));
+    }
+  }
+
+  @Test
   void aCutAnywhereBeforeTheAcknowledgedEndIsRefused() throws Exception {
     byte[] whole = Files.readAllBytes(open);
     int end = whole.length - PREALLOCATED;

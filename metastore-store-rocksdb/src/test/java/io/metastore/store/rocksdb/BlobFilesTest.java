@@ -1,0 +1,186 @@
+package io.metastore.store.rocksdb;
+
+import static io.metastore.store.rocksdb.BlobStores.blobFiles;
+import static io.metastore.store.rocksdb.BlobStores.key;
+import static io.metastore.store.rocksdb.BlobStores.put;
+import static io.metastore.store.rocksdb.BlobStores.value;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.blob.BlobFileEngine;
+import io.metastore.api.storage.Keyspace;
+import io.metastore.api.storage.StorageEngine;
+import io.metastore.api.storage.StorageException;
+import io.metastore.api.storage.StorageOptions;
+import io.metastore.api.storage.StorageView;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests of the format, the checkpoints and the damage of a store with blob files. */
+final class BlobFilesTest {
+  private static final int BYTES = NativeOptions.BLOB_BYTES_MIN;
+  private static final int COMPRESSION_AT = 13;
+
+  private final RocksDbEngineProvider provider = new RocksDbEngineProvider();
+
+  @TempDir Path store;
+  @TempDir Path temp;
+
+  /** Writes a blob file with two values. */
+  private Path fill(StorageEngine engine) {
+    put(engine, 1, value(1, BYTES));
+    put(engine, 2, new byte[BYTES]);
+    engine.flush();
+    return blobFiles(store).getLast();
+  }
+
+  private static byte[] get(StorageEngine engine, int key) {
+    try (StorageView view = engine.view()) {
+      return view.get(Keyspace.CURRENT, key(key)).orElseThrow();
+    }
+  }
+
+  private static String format(Path directory) throws IOException {
+    return Files.readString(directory.resolve("ENGINE"));
+  }
+
+  private static void assertDamaged(Path file, Executable read) {
+    StorageException failure = assertThrows(StorageException.class, read);
+    assertTrue(failure.isDamage(), failure::toString);
+    assertTrue(failure.toString().contains(String.valueOf(file.getFileName())), failure::toString);
+  }
+
+  private static Executable verification(StorageEngine engine) {
+    return () -> engine.verifications().forEach(Runnable::run);
+  }
+
+  @Test
+  void blobFilesBeginWhenTheyAreAllowedAndGoOnAfterARestart() throws IOException {
+    try (var engine = (BlobFileEngine) provider.open(StorageOptions.of(store))) {
+      put(engine, 0, value(0, 100_000));
+      engine.flush();
+      assertEquals(List.of(), blobFiles(store));
+      assertEquals("rocksdb 1\n", format(store));
+
+      engine.allowBlobFiles();
+      assertEquals("rocksdb 2\nrelease=0.8.0\n", format(store));
+      put(engine, 1, value(1, BYTES - 1));
+      engine.flush();
+      assertEquals(List.of(), blobFiles(store));
+      put(engine, 2, value(2, BYTES));
+      engine.flush();
+      assertEquals(1, blobFiles(store).size());
+    }
+    try (StorageEngine engine = provider.open(StorageOptions.of(store))) {
+      List<Path> before = blobFiles(store);
+      put(engine, 3, value(3, BYTES));
+      engine.flush();
+      assertFalse(before.containsAll(blobFiles(store)));
+      assertArrayEquals(value(0, 100_000), get(engine, 0));
+      assertArrayEquals(value(2, BYTES), get(engine, 2));
+    }
+  }
+
+  @Test
+  void aLaterFormatIsRefused() throws IOException {
+    BlobStores.open(store).close();
+    Files.writeString(store.resolve("ENGINE"), "rocksdb 3\nrelease=9.0.0\n");
+    assertTrue(assertThrows(StorageException.class, () -> BlobStores.open(store)).isNewerFormat());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"none", "lz4", "zstd"})
+  void aCheckpointAndItsRestoreLinkTheFiles(String compression) throws IOException {
+    Path checkpoint = temp.resolve("checkpoint");
+    Path restored = temp.resolve("restored");
+    Path file;
+    try (var engine = BlobStores.open(new StorageOptions(store, Map.of("compression", compression)))) {
+      file = fill(engine);
+      engine.checkpoint(checkpoint);
+    }
+    assertEquals(compression.equals("none"), Files.size(file) > 2 * BYTES);
+    provider.restore(checkpoint, restored);
+    assertTrue(Files.isSameFile(file, restored.resolve(file.getFileName())));
+    assertEquals(format(store), format(restored));
+    try (StorageEngine engine = provider.open(StorageOptions.of(restored))) {
+      assertArrayEquals(value(1, BYTES), get(engine, 1));
+    }
+  }
+
+  @Test
+  void aRestoreRefusesADamagedFile() throws IOException {
+    Path checkpoint = temp.resolve("checkpoint");
+    try (var engine = BlobStores.open(store)) {
+      Path file = fill(engine);
+      engine.checkpoint(checkpoint);
+      byte[] content = Files.readAllBytes(file);
+      content[content.length / 2] ^= 1;
+      Files.write(file, content);
+    }
+    var refusal =
+        assertThrows(StorageException.class, () -> provider.restore(checkpoint, temp.resolve("to")));
+    assertTrue(refusal.toString().contains(".blob has a checksum mismatch"), refusal::toString);
+  }
+
+  @Test
+  void theVerificationFindsEachChangedByteAndEachCut() throws Throwable {
+    try (var engine = BlobStores.open(store)) {
+      Path file = fill(engine);
+      byte[] intact = Files.readAllBytes(file);
+      Runnable step =
+          engine.verifications().get(engine.verifications().size() - 1); // blob files come last
+      for (int at = 0; at < intact.length; at += at < 100 || at > BYTES ? 1 : 97) {
+        byte[] changed = intact.clone();
+        changed[at] ^= (byte) (1 << (at % Byte.SIZE));
+        Files.write(file, changed);
+        assertDamaged(file, step::run);
+        Files.write(file, Arrays.copyOf(intact, at));
+        assertDamaged(file, step::run);
+        assertTrue(engine.lacksBlobs());
+      }
+      Files.write(file, intact);
+      verification(engine).execute();
+      assertFalse(engine.lacksBlobs());
+    }
+  }
+
+  /** No checksum covers this byte. */
+  @Test
+  void aHeaderThatNamesAnotherCompressionGivesNoWrongValue() throws IOException {
+    try (var engine = BlobStores.open(store)) {
+      Path file = fill(engine);
+      byte[] changed = Files.readAllBytes(file);
+      changed[COMPRESSION_AT] = 0;
+      Files.write(file, changed);
+      assertTrue(assertThrows(StorageException.class, () -> get(engine, 1)).isDamage());
+    }
+  }
+
+  @Test
+  void aStoreWithoutABlobFileOpensAndEachUseOfTheFileIsDamage() throws IOException {
+    Path file;
+    try (var engine = BlobStores.open(store)) {
+      put(engine, 0, value(0, 10));
+      file = fill(engine);
+    }
+    Files.delete(file);
+    try (var engine = BlobStores.open(store)) {
+      assertTrue(engine.lacksBlobs());
+      assertDamaged(file, () -> get(engine, 1));
+      assertDamaged(file, verification(engine));
+      assertArrayEquals(value(0, 10), get(engine, 0));
+    }
+  }
+}

@@ -4,14 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
+import io.metastore.app.grpc.stub.KVGrpc;
+import io.metastore.core.message.PutRequest;
 import io.metastore.core.version.ClusterVersion;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.Installed;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -23,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -112,6 +117,7 @@ final class RollingUpgradeIT {
     }
 
     void run() throws Exception {
+      putLargeValue("before");
       Command backup = script("backup", "before.snapshot", LOGIN);
       assertEquals(0, backup.exitCode(), backup::toString);
       newMemberWithoutDataRejoinsOldOnes();
@@ -125,12 +131,47 @@ final class RollingUpgradeIT {
       check("all members are taken back");
       roll(current, 0, 1, 2);
       check("all members are upgraded");
+      assertEquals(List.of(), blobFiles());
       finalizeUpgrade();
       if (raisesVersion) {
+        putLargeValue("after");
         oldReleaseRefusesTheDirectory();
+      }
+      if (previousVersion == ClusterVersion.V6.number()) {
+        oldReleaseRefusesTheBackup();
       }
       load.finish(cluster.root());
       assertFalse(cluster.logs().contains("differs"), "members have found a difference");
+    }
+
+    private void putLargeValue(String key) {
+      var put =
+          PutRequest.newBuilder()
+              .setKey(ByteString.copyFromUtf8("large/" + key))
+              .setValue(ByteString.copyFrom(new byte[10_000]));
+      var unused = cluster.root().call(to -> KVGrpc.newBlockingStub(to).put(put.build()));
+    }
+
+    private List<File> blobFiles() {
+      return blobFiles(temp.toFile()).toList();
+    }
+
+    /** Unlike {@link Files#walk}, this survives the deletion of a file. */
+    private static Stream<File> blobFiles(File file) {
+      return file.getName().endsWith(".blob")
+          ? Stream.of(file)
+          : Stream.ofNullable(file.listFiles()).flatMap(Stream::of).flatMap(Upgrade::blobFiles);
+    }
+
+    private void oldReleaseRefusesTheBackup() throws Exception {
+      Command backup = script("backup", "after.snapshot", LOGIN);
+      assertEquals(0, backup.exitCode(), backup::toString);
+      assertFalse(blobFiles().isEmpty());
+      String old = previous.resolve("bin/metastore").toString();
+      Command restore =
+          Command.run(
+              temp, Map.of(), old, "snapshot", "restore", "after.snapshot", "--data-dir=restored");
+      assertTrue(restore.errors().contains("MetaStore 0.8.0 or later"), restore::toString);
     }
 
     private void newMemberWithoutDataRejoinsOldOnes() throws Exception {
@@ -204,11 +245,9 @@ final class RollingUpgradeIT {
       ServerProcess old = cluster.launch(1, previous);
       assertEquals(EXIT_NOT_STARTED, old.exitCode());
       String reason =
-          switch (previousVersion) {
-            case 2 -> "this release reads format 2";
-            case 3 -> "use MetaStore " + ClusterVersion.NEWEST.release();
-            default -> "with that version (MetaStore " + ClusterVersion.NEWEST.release();
-          };
+          previousVersion == 2
+              ? "this release reads format 2"
+              : "use MetaStore " + ClusterVersion.NEWEST.release();
       assertTrue(old.errors().contains(reason), old.errors());
       cluster.launch(1, current);
       cluster.awaitReady(1);

@@ -78,7 +78,7 @@ final class DamagedFileIT {
     // The newest, because RocksDB deletes the inputs of a merge some time after it.
     File newest =
         Stream.of(files)
-            .filter(file -> !kind.equals(".sst") || file.length() > 500_000)
+            .filter(file -> !kind.equals(".blob") || file.length() > 2_000_000)
             .max(Comparator.comparing(File::getName))
             .orElseThrow();
     flipBit(newest);
@@ -87,7 +87,7 @@ final class DamagedFileIT {
 
   private static void flipBit(File file) throws IOException {
     try (RandomAccessFile content = new RandomAccessFile(file, "rw")) {
-      long at = file.getName().endsWith(".sst") ? content.length() / 2 : 8;
+      long at = file.getName().endsWith(".blob") ? content.length() / 2 : 8;
       content.seek(at);
       int old = content.read();
       content.seek(at);
@@ -107,7 +107,7 @@ final class DamagedFileIT {
   void aMemberThatCannotHashItsStoreRebuildsIt() throws Exception {
     try (TestCluster cluster = filled(3)) {
       String name = cluster.follower();
-      Path unused = flipBit(cluster, name, ".sst");
+      Path unused = flipBit(cluster, name, ".blob");
       // Only a request to the leader counts, and the leader may change.
       TestCluster.until(
           "the report",
@@ -115,6 +115,23 @@ final class DamagedFileIT {
             cluster.nodes().forEach(node -> ((RaftNode) node).guards.check().requestWhole());
             return cluster.figures(name).differences() > 0;
           });
+      awaitRebuilt(cluster, name);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMemberThatStartsWithoutAllOfABlobFileRebuildsItsStore(boolean cut) throws Exception {
+    try (TestCluster cluster = filled(3)) {
+      String name = cluster.follower();
+      cluster.stop(name);
+      Path file = flipBit(cluster, name, ".blob");
+      if (cut) {
+        Files.write(file, new byte[100]);
+      } else {
+        Files.delete(file);
+      }
+      cluster.start(name);
       awaitRebuilt(cluster, name);
     }
   }
@@ -128,7 +145,7 @@ final class DamagedFileIT {
       RaftNode node = (RaftNode) cluster.start(name);
       assertTrue(node.awaitReady(TIMEOUT));
       settle(node, 0);
-      Path file = flipBit(cluster, name, ".sst");
+      Path file = flipBit(cluster, name, ".blob");
       node.engine.damage().suspect();
       Exception end = assertThrows(Exception.class, () -> get(node.terminated()));
       assertTrue(end.toString().contains(String.valueOf(file.getFileName())), end::toString);
@@ -138,7 +155,7 @@ final class DamagedFileIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {".sst", "MANIFEST"})
+  @ValueSource(strings = {".blob", ".sst", "MANIFEST"})
   void anIntactMemberSendsWhatADamagedLeaderCannot(String kind) throws Exception {
     try (TestCluster cluster = filled(3)) {
       long term = cluster.node(cluster.leader()).consensus().term();
@@ -167,7 +184,7 @@ final class DamagedFileIT {
       // Or the first one would take the second one for intact.
       cluster.isolate(cluster.node("n1"));
       for (String name : names) {
-        files.add(flipBit(cluster, name, ".sst"));
+        files.add(flipBit(cluster, name, ".blob"));
         new FileVerifier(name, ((RaftNode) cluster.node(name)).engine, Duration.ofMillis(100))
             .start(scope, ((RaftNode) cluster.node(name)).views);
         TestCluster.until("the report", () -> cluster.figures(name).differences() > 0);
@@ -187,7 +204,7 @@ final class DamagedFileIT {
   @Test
   void aBackupThatFindsDamageTellsTheMember() throws Exception {
     try (TestCluster cluster = filled(1)) {
-      Path unused = flipBit(cluster, "n1", ".sst");
+      Path unused = flipBit(cluster, "n1", ".blob");
       assertThrows(
           StorageException.class, ((RaftNode) cluster.node("n1")).upkeep.checkpoints()::take);
       TestCluster.until("the report", () -> cluster.figures("n1").differences() > 0);
@@ -203,7 +220,11 @@ final class DamagedFileIT {
       Node other = cluster.node(cluster.other(name));
       // Or a read in the background could start the rebuild first.
       claimDamage(cluster, true);
-      Path unused = flipBit(cluster, name, ".sst");
+      if (merge) {
+        // Garbage, because no other merge reads a blob file.
+        settle(node, put(other, "key-19", "small"));
+      }
+      Path unused = flipBit(cluster, name, ".blob");
       put(other, "a", "before");
       long revision = put(other, "z", "before");
       if (merge) {
@@ -232,7 +253,7 @@ final class DamagedFileIT {
   @Test
   void aSoleMemberThatAWriteHasStoppedStartsOnlyWithIntactFiles() throws Exception {
     try (TestCluster cluster = filled(1)) {
-      Path file = flipBit(cluster, "n1", ".sst");
+      Path file = flipBit(cluster, "n1", ".blob");
       put(cluster.node("n1"), "acknowledged", "value");
       assertThrows(ExecutionException.class, () -> get(deleteKeys(cluster.node("n1"))));
       awaitStop(cluster, "n1");
@@ -266,7 +287,7 @@ final class DamagedFileIT {
       Files.createFile(cluster.data(leader).resolve("snapshots"));
       List<StoreDamage> alarms = new ArrayList<>();
       for (String name : names.reversed()) {
-        files.add(flipBit(cluster, name, ".sst"));
+        files.add(flipBit(cluster, name, ".blob"));
         alarms.add(find(cluster, name));
       }
       TestCluster.until(
@@ -290,7 +311,7 @@ final class DamagedFileIT {
   void aMemberTakesWritesDuringItsRepairAndHasThemAfterARestart() throws Exception {
     try (TestCluster cluster = filled(3)) {
       String name = cluster.follower();
-      Path unused = flipBit(cluster, name, ".sst");
+      Path unused = flipBit(cluster, name, ".blob");
       StoreDamage damage = find(cluster, name);
       TestCluster.until(
           "the repair is near", () -> damage.known().isEmpty() || damage.lasting().toSeconds() > 8);
@@ -311,7 +332,7 @@ final class DamagedFileIT {
   @ValueSource(booleans = {false, true})
   void aSalvageHasEveryKeyThatItDoesNotReport(boolean writeMeetsDamage) throws Exception {
     try (TestCluster cluster = filled(1)) {
-      Path unused = flipBit(cluster, "n1", ".sst");
+      Path unused = flipBit(cluster, "n1", ".blob");
       Node node = cluster.node("n1");
       put(node, "acknowledged", "value");
       Set<String> expected = new TreeSet<>(Set.of("acknowledged"));
@@ -346,7 +367,7 @@ final class DamagedFileIT {
       Map<String, Path> files = new TreeMap<>();
       for (String name : List.of("n1", "n2", "n3")) {
         cluster.stop(name);
-        files.put(name, flipBit(cluster, name, ".sst"));
+        files.put(name, flipBit(cluster, name, ".blob"));
         Files.createFile(cluster.data(name).resolve("damaged-store"));
       }
       for (String name : files.keySet()) {

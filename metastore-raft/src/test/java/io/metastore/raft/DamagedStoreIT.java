@@ -48,7 +48,7 @@ class DamagedStoreIT {
         directory
             .resolve("store")
             .toFile()
-            .listFiles(file -> file.getName().endsWith(".sst") && file.length() > 100_000);
+            .listFiles(file -> file.getName().endsWith(".blob") && file.length() > 100_000);
     return Stream.of(large).max(Comparator.naturalOrder()).orElseThrow().toPath();
   }
 

@@ -1,8 +1,8 @@
 package io.metastore.bench;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
 import io.metastore.bench.load.Values;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -30,7 +30,8 @@ final class ValueOptions implements CheckedOptions {
   }
 
   Values values() {
-    return new Values(size.bytes(), sizeMax == null ? size.bytes() : sizeMax.intValue(), compressible);
+    return new Values(
+        size.bytes(), sizeMax == null ? size.bytes() : sizeMax.intValue(), compressible);
   }
 
   /** Adds the options to the settings that are printed with a result. */

@@ -77,6 +77,19 @@ final class RealLoadsTest {
   }
 
   @Test
+  void randomUpdatesHaveValuesOfAllSizesInTheirRange() throws Exception {
+    try (FakeKv server = new FakeKv()) {
+      String options = "compare-and-put --ranges 1 --range-keys 100 --total 100 --watchers 1";
+      Bench bench = run(server, options + " --random-keys --val-size 10 --val-size-max 12");
+      assertEquals(0, bench.exitCode(), bench.out() + bench.err());
+      assertTrue(server.stored.size() < 90, "some keys had several turns");
+      assertEquals(
+          List.of(10, 11, 12),
+          server.stored.values().stream().map(value -> value.size()).distinct().sorted().toList());
+    }
+  }
+
+  @Test
   void withSkipLostAServerThatStopsGetsNoFurtherRequests() throws Exception {
     try (FakeKv stays = new FakeKv()) {
       CompletableFuture<Bench> running;

@@ -1,12 +1,12 @@
 package io.metastore.core;
 
-import io.metastore.api.storage.StorageSizes;
 import static io.metastore.core.StoreRig.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.storage.StorageSizes;
 import io.metastore.core.message.CompactionRequest;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

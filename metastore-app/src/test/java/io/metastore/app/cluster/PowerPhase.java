@@ -13,6 +13,7 @@ enum PowerPhase {
       "sync data/store/ENGINE.new",
       "sync data/store/MANIFEST-*",
       "rename data/store/ENGINE.new",
+      "rename data/store/ENGINE.new, rename data/store/ENGINE.new",
       "sync */log_inprogress_0",
       "sync data/log-mark"),
   RESTART(
@@ -23,6 +24,7 @@ enum PowerPhase {
       "rename */log_inprogress_*, sync */current"),
   WRITES("sync */log_inprogress_*", PowerPhase.END),
   FLUSH(
+      "sync data/store/*.blob",
       "sync data/store/*.sst",
       "sync data/store/*.sst, sync data/store/MANIFEST-*",
       "rename data/store/FLUSHED.new",
@@ -32,6 +34,7 @@ enum PowerPhase {
       "unlink */log_0-*, unlink */log_*-*",
       "unlink */log_0-*, unlink */log_*-*, sync *"),
   INSTALLATION(
+      "sync data/incoming/*.blob",
       "sync data/incoming/*.sst",
       "rename data/store-2/ENGINE.new",
       "rename data/current-store.tmp",

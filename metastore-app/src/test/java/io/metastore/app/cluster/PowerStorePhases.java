@@ -1,7 +1,6 @@
 package io.metastore.app.cluster;
 
 import io.grpc.StatusRuntimeException;
-import io.metastore.app.TestServer;
 import io.metastore.testkit.TestThread;
 import io.metastore.testkit.history.Action;
 import java.io.File;
@@ -95,15 +94,6 @@ record PowerStorePhases(PowerCluster cluster) {
     for (int i = 0; i < BULK_KEYS; i++) {
       cluster.load().put(cluster.client(VICTIM), "bulk/" + i, 100_000);
     }
-    // RocksDB rewrites its first file once. A merge that met the damage would stop the member.
-    requestFlush(VICTIM);
-    cluster.await(
-        "the merge of the first file",
-        () -> {
-          cluster.client(VICTIM).run("overwritten", new Action.Put("3"));
-          return statistic("compaction_written_bytes") > 500_000
-              && statistic("running_compactions") == 0;
-        });
     cluster.processes().stop(VICTIM);
     try (RandomAccessFile file = new RandomAccessFile(largestFile(), "rws")) {
       file.seek(file.length() / 2);
@@ -123,16 +113,6 @@ record PowerStorePhases(PowerCluster cluster) {
     cluster.cut();
   }
 
-  private double statistic(String name) throws Exception {
-    return TestServer.http(cluster.processes().clientPort(VICTIM), "GET", "/metrics")
-        .body()
-        .lines()
-        .filter(line -> line.contains('"' + name + '"'))
-        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-        .findFirst()
-        .orElseThrow();
-  }
-
   private File largestFile() {
     return list(VICTIM, "data/store").max(Comparator.comparingLong(File::length)).orElseThrow();
   }
@@ -145,6 +125,8 @@ record PowerStorePhases(PowerCluster cluster) {
   private void startWriting(int members) throws Exception {
     cluster.create(members);
     cluster.start();
+    // Each store gets a blob file.
+    cluster.load().put(cluster.client(VICTIM), "large", 10_000);
     cluster.write();
   }
 

@@ -13,7 +13,8 @@ import java.util.Optional;
 
 /**
  * Guard that keeps a member's release, its store and its directory at one cluster version. The
- * formats of the directory and of the engine follow the version, so that an earlier release refuses them. Stateless.
+ * formats of the directory and of the engine follow the version, so that an earlier release refuses
+ * them. Stateless.
  */
 public final class VersionGuard {
   private VersionGuard() {}

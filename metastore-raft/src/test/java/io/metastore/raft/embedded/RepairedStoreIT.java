@@ -61,7 +61,7 @@ final class RepairedStoreIT {
           Stream.of(
                   temp.resolve("c/store")
                       .toFile()
-                      .listFiles((folder, name) -> name.endsWith(".sst")))
+                      .listFiles((folder, name) -> name.endsWith(".blob")))
               .max(Comparator.comparingLong(File::length))
               .orElseThrow()
               .toPath();

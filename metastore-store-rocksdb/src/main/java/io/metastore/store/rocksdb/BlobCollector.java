@@ -107,7 +107,8 @@ final class BlobCollector {
         // A full disk stops RocksDB.
         long needed = 2 * space.stepBytesMax();
         if (needed > directory.toFile().getUsableSpace()) {
-          LOG.warn("removed values stay in {}: freeing them needs {} free bytes", directory, needed);
+          LOG.warn(
+              "removed values stay in {}: freeing them needs {} free bytes", directory, needed);
           return false;
         }
         step(family, space);

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
  * checkpoint without it is incomplete.
  *
  * <p>Each line has a file's name, length and CRC32C. Data files have no CRC32C here: computing it
- * would read gigabytes, which the hard links avoid. Each of their blocks or values has its own checksum,
- * which {@link CheckpointRestorer} verifies. The last line is the CRC32C of the lines before.
- * Stateless.
+ * would read gigabytes, which the hard links avoid. Each of their blocks or values has its own
+ * checksum, which {@link CheckpointRestorer} verifies. The last line is the CRC32C of the lines
+ * before. Stateless.
  */
 final class CheckpointFiles {
   private static final String LIST = "CHECKPOINT";

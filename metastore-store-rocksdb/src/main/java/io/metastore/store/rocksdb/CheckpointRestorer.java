@@ -103,8 +103,10 @@ final class CheckpointRestorer {
       try (ExecutorService second =
           Executors.newSingleThreadExecutor(
               Thread.ofPlatform().daemon().name("rocksdb-verify").factory())) {
-        var other = CompletableFuture.supplyAsync(() -> firstDamage(files, database, interrupted), second);
-        Optional<RocksDBException> damage = firstDamage(files, database, interrupted).or(other::join);
+        var other =
+            CompletableFuture.supplyAsync(() -> firstDamage(files, database, interrupted), second);
+        Optional<RocksDBException> damage =
+            firstDamage(files, database, interrupted).or(other::join);
         if (damage.isPresent()) {
           throw damage.get();
         }

@@ -1,7 +1,5 @@
 package io.metastore.store.rocksdb;
 
-import java.util.stream.Collectors;
-import org.rocksdb.MutableColumnFamilyOptions;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageOptions;
@@ -12,8 +10,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;

@@ -1,6 +1,5 @@
 package io.metastore.store.rocksdb;
 
-import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import io.metastore.api.storage.Keyspace;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.DataBlockIndexType;
@@ -78,7 +78,8 @@ final class NativeOptions implements AutoCloseable {
     write = own(new WriteOptions().setDisableWAL(true));
     flush = own(new FlushOptions().setWaitForFlush(true));
     // The flag must exist before a merge begins, so that the close can set it.
-    // The last level is merged too: RocksDB frees or moves only the blobs whose keys a merge passes.
+    // The last level is merged too: RocksDB frees or moves only the blobs whose keys a merge
+    // passes.
     fullMerge =
         own(
             new CompactRangeOptions()

@@ -1,6 +1,5 @@
 package io.metastore.store.rocksdb;
 
-import org.rocksdb.ColumnFamilyHandle;
 import io.metastore.api.blob.BlobFileEngine;
 import io.metastore.api.file.DurableFiles;
 import io.metastore.api.storage.StorageEngine;
@@ -18,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.rocksdb.Checkpoint;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
 
 /** Storage engine on an open RocksDB. Thread-safe as {@link StorageEngine} says. */
@@ -245,7 +245,12 @@ final class RocksDbEngine implements BlobFileEngine {
       }
     } catch (IOException | RocksDBException e) {
       throw new StorageException(
-          "cannot raise the format of " + directory + " (" + e + "); free space or make it writable", e);
+          "cannot raise the format of "
+              + directory
+              + " ("
+              + e
+              + "); free space or make it writable",
+          e);
     } finally {
       formatLock.unlock();
       gate.leave();

@@ -1,10 +1,10 @@
 package io.metastore.store.rocksdb;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.nio.file.Files;
 import io.metastore.api.storage.StorageException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 

@@ -106,7 +106,8 @@ final class BlobFilesTest {
     Path checkpoint = temp.resolve("checkpoint");
     Path restored = temp.resolve("restored");
     Path file;
-    try (var engine = BlobStores.open(new StorageOptions(store, Map.of("compression", compression)))) {
+    try (var engine =
+        BlobStores.open(new StorageOptions(store, Map.of("compression", compression)))) {
       file = fill(engine);
       engine.checkpoint(checkpoint);
     }
@@ -130,7 +131,8 @@ final class BlobFilesTest {
       Files.write(file, content);
     }
     var refusal =
-        assertThrows(StorageException.class, () -> provider.restore(checkpoint, temp.resolve("to")));
+        assertThrows(
+            StorageException.class, () -> provider.restore(checkpoint, temp.resolve("to")));
     assertTrue(refusal.toString().contains(".blob has a checksum mismatch"), refusal::toString);
   }
 

@@ -39,7 +39,11 @@ final class RecentScan implements KeyScan {
   private long storedBytes;
 
   private RecentScan(
-      StorageView view, Cursor current, long revision, RecordPart part, NavigableSet<byte[]> deleted) {
+      StorageView view,
+      Cursor current,
+      long revision,
+      RecordPart part,
+      NavigableSet<byte[]> deleted) {
     this.view = view;
     this.current = current;
     this.revision = revision;

@@ -91,7 +91,9 @@ final class PastScanTest {
   private long fill(int keys) {
     for (int version = 0; version < 4; version++) {
       store.drain(
-          IntStream.range(0, keys).mapToObj(n -> Texts.put(key(n), LARGE)).toArray(Proposal[]::new));
+          IntStream.range(0, keys)
+              .mapToObj(n -> Texts.put(key(n), LARGE))
+              .toArray(Proposal[]::new));
     }
     return store.state().revision();
   }

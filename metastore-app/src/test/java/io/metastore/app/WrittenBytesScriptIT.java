@@ -1,0 +1,46 @@
+package io.metastore.app;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.metastore.testkit.Installed;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Test of {@code tests/benchmarks/written-bytes.sh} with short rows. */
+@Tag("loads")
+final class WrittenBytesScriptIT {
+  @Test
+  void eachRowIsMeasured(@TempDir Path folder) throws Exception {
+    Installed.require(Path.of("/usr/bin/pkg-config"), "pkg-config and libfuse3-dev");
+    assumeTrue(
+        Files.isWritable(Path.of("/dev/loop-control")) && Files.exists(Path.of("/dev/fuse")),
+        "volumes need root, loop devices and FUSE");
+    Map<String, String> settings =
+        new HashMap<>(
+            Map.of(
+                "WORK", folder.toString(),
+                "BENCH", String.join(" ", Command.metastore("bench")),
+                "SERVER_rocksdb", String.join(" ", Command.metastore("serve")),
+                "PORT", Integer.toString(RealLoadsScriptIT.firstOfConsecutivePorts()),
+                "SERVERS", "rocksdb",
+                "ROWS", "objects volume large cold"));
+    settings.putAll(
+        Map.of("ROUNDS", "1", "KEYS", "600", "WARMUP", "1", "DURATION", "2", "COLD", "3"));
+    String script = Path.of("../tests/benchmarks/written-bytes.sh").toAbsolutePath().toString();
+
+    Command run = Command.run(folder, settings, script);
+
+    assertEquals(0, run.exitCode(), run::toString);
+    Pattern measured = Pattern.compile("(each byte|directory.*|per s) \\| [1-9]");
+    assertEquals(9, measured.matcher(run.output()).results().count(), run::toString);
+    assertFalse(Files.readString(Path.of("/proc/mounts")).contains(folder.toString()));
+  }
+}

@@ -220,11 +220,9 @@ final class DamagedFileIT {
       Node other = cluster.node(cluster.other(name));
       // Or a read in the background could start the rebuild first.
       claimDamage(cluster, true);
-      if (merge) {
-        // Garbage, because no other merge reads a blob file.
-        settle(node, put(other, "key-19", "small"));
-      }
       Path unused = flipBit(cluster, name, ".blob");
+      // Without garbage, no merge would read the file.
+      put(other, "key-19", "small");
       put(other, "a", "before");
       long revision = put(other, "z", "before");
       if (merge) {

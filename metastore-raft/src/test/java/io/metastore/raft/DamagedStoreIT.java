@@ -32,12 +32,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Member with damaged data files, from its error message to its replacement. */
 class DamagedStoreIT {
-  private static final int KEYS = 20;
+  private static final int KEYS = 150;
 
   @TempDir private Path temp;
 
   private static String value(int n) {
-    byte[] bytes = new byte[15_000];
+    // Too small for a blob file, for which RocksDB's error has no name.
+    byte[] bytes = new byte[2000];
     new Random(n).nextBytes(bytes);
     return Base64.getEncoder().encodeToString(bytes);
   }
@@ -48,7 +49,7 @@ class DamagedStoreIT {
         directory
             .resolve("store")
             .toFile()
-            .listFiles(file -> file.getName().endsWith(".blob") && file.length() > 100_000);
+            .listFiles(file -> file.getName().endsWith(".sst") && file.length() > 100_000);
     return Stream.of(large).max(Comparator.naturalOrder()).orElseThrow().toPath();
   }
 

@@ -1,5 +1,7 @@
 package io.metastore.store.rocksdb;
 
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import java.util.concurrent.ExecutionException;
 import static io.metastore.store.rocksdb.BlobStores.blobFiles;
 import static io.metastore.store.rocksdb.BlobStores.key;
 import static io.metastore.store.rocksdb.BlobStores.put;
@@ -155,6 +157,21 @@ final class BlobFilesTest {
       Files.write(file, intact);
       verification(engine).execute();
       assertFalse(engine.lacksBlobs());
+    }
+  }
+
+  @Test
+  void aCollectionGivesADamagedValueNoNewChecksum() throws IOException {
+    try (var engine = BlobStores.open(store)) {
+      put(engine, 3, value(3, BYTES / 2 * 3));
+      Path file = fill(engine);
+      put(engine, 3, new byte[1]);
+      byte[] changed = Files.readAllBytes(file);
+      changed[BYTES / 2] ^= 1;
+      Files.write(file, changed);
+      var failure = assertThrows(ExecutionException.class, () -> engine.reclaimSpace().get());
+      assertTrue(assertInstanceOf(StorageException.class, failure.getCause()).isDamage());
+      assertDamaged(file, verification(engine));
     }
   }
 

@@ -4,8 +4,9 @@ package io.metastore.api.storage;
  * Ordered maps of an engine. A batch changes several of them atomically; otherwise they are
  * independent, and the same key may occur in each.
  *
- * <p>An engine names them on disk by {@link #name()}. A later release may add constants: an engine
- * that is opened on a directory without one of them creates it empty.
+ * <p>An engine names them on disk by {@link #name()}. No later release adds a constant: a new table
+ * gets rows in one of these. An engine that is opened on a directory without a keyspace creates it
+ * empty.
  */
 public enum Keyspace {
   /** Maps each live user key to its newest record. */

@@ -2,6 +2,7 @@ package io.metastore.store.rocksdb;
 
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.rocksdb.ColumnFamilyHandle;
@@ -15,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * garbage. So it is on only during a step of this class, which merges a family and empties its
  * oldest files. {@link BlobSpace} has the rules.
  *
- * <p>Thread-safe; {@link #beforeCommit} belongs to the committing thread.
+ * <p>Thread-safe.
  */
 final class BlobCollector {
   private static final Logger LOG = LoggerFactory.getLogger(BlobCollector.class);
@@ -29,8 +30,8 @@ final class BlobCollector {
   // Held during a step. Fair, so that a request need not wait for a whole automatic collection.
   private final ReentrantLock stepping = new ReentrantLock(true);
 
-  // The committing thread sets these, and the thread of an automatic collection at its end.
-  private volatile boolean running;
+  // Set during a look, and during the collection that it starts. Only its holder writes the time.
+  private final AtomicBoolean busy = new AtomicBoolean();
   private volatile long nextLookNanos = System.nanoTime();
 
   BlobCollector(Path directory, Database database, Gate gate) {
@@ -39,25 +40,40 @@ final class BlobCollector {
     this.gate = gate;
   }
 
-  /** Starts a collection if one is due. The caller is inside the gate. */
-  void beforeCommit() throws RocksDBException {
+  /**
+   * Starts a collection if one is due. Most calls only read the clock. The caller is inside the
+   * gate.
+   */
+  void look() throws RocksDBException {
     long now = System.nanoTime();
-    if (running || now - nextLookNanos < 0) {
+    if (now - nextLookNanos < 0 || !busy.compareAndSet(false, true)) {
       return;
     }
-    nextLookNanos = now + LOOK_NANOS;
-    for (ColumnFamilyHandle family : database.blobFamilies()) {
-      if (isDue(BlobSpace.of(database.rocks(), family))) {
-        running = true;
-        // A platform thread for long native calls. An engine has no scope; its gate waits instead.
-        Thread.ofPlatform().name("rocksdb-collect").daemon().start(this::run);
-        return;
+    boolean started = false;
+    try {
+      nextLookNanos = now + LOOK_NANOS;
+      for (ColumnFamilyHandle family : database.blobFamilies()) {
+        if (isDue(BlobSpace.of(database.rocks(), family))) {
+          // A platform thread for long native calls. An engine has no scope; its gate waits
+          // instead.
+          Thread.ofPlatform().name("rocksdb-collect").daemon().start(this::run);
+          started = true;
+          return;
+        }
+      }
+    } finally {
+      if (!started) {
+        busy.set(false);
       }
     }
   }
 
   private boolean isDue(BlobSpace space) {
-    return space.files() > 0 && space.isDue(directory.toFile().getUsableSpace());
+    return space.files() > 0 && space.isDue(freeBytes());
+  }
+
+  private long freeBytes() {
+    return directory.toFile().getUsableSpace();
   }
 
   private void run() {
@@ -75,7 +91,7 @@ final class BlobCollector {
     } finally {
       gate.leave();
       nextLookNanos = System.nanoTime() + (done ? LOOK_NANOS : RETRY_NANOS);
-      running = false;
+      busy.set(false);
     }
   }
 
@@ -104,15 +120,15 @@ final class BlobCollector {
         if (space.files() == 0 || !needsStep.test(space)) {
           return true;
         }
-        // A full disk stops RocksDB.
-        long needed = 2 * space.stepBytesMax();
-        if (needed > directory.toFile().getUsableSpace()) {
+        long files = space.stepFiles(freeBytes());
+        if (files == 0) {
           LOG.warn(
-              "removed values stay in {}: freeing them needs {} free bytes", directory, needed);
+              "removed values stay in {}, because the disk lacks the room to move others",
+              directory);
           return false;
         }
-        step(family, space);
-        filesLeft -= space.stepFiles();
+        step(family, files, space.files());
+        filesLeft -= files;
       } finally {
         stepping.unlock();
       }
@@ -120,10 +136,10 @@ final class BlobCollector {
     return true;
   }
 
-  private void step(ColumnFamilyHandle family, BlobSpace space) throws RocksDBException {
+  private void step(ColumnFamilyHandle family, long oldest, long files) throws RocksDBException {
     // RocksDB rounds the share of the files down. It has no decimal point, which RocksDB would
     // expect in the form of the process's locale.
-    long millionths = Math.min(1_000_000, (2 * space.stepFiles() + 1) * 500_000 / space.files());
+    long millionths = Math.min(1_000_000, (2 * oldest + 1) * 500_000 / files);
     try {
       database.change(
           family,

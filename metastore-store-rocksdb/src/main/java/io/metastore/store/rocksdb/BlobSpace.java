@@ -30,6 +30,9 @@ record BlobSpace(long files, long bytes, long garbageBytes, long tableBytes) {
   private static final int FILES_FREE = 64;
   private static final long MEAN_FILE_BYTES_MIN = 2L << 20;
 
+  /** A step makes files too, so it must take several to lower their number. */
+  private static final int JOINED_FILES_MIN = 4;
+
   static BlobSpace of(RocksDB rocks, ColumnFamilyHandle family) throws RocksDBException {
     return new BlobSpace(
         rocks.getLongProperty(family, "rocksdb.num-blob-files"),
@@ -43,7 +46,8 @@ record BlobSpace(long files, long bytes, long garbageBytes, long tableBytes) {
     long live = bytes - garbageBytes + tableBytes;
     return garbageBytes > GARBAGE_BYTES_FREE + GARBAGE_PER_LIVE_BYTE * live
         || (garbageBytes > freeBytes / 2 && garbageBytes > live / GARBAGE_SHARE_MIN)
-        || files > FILES_FREE + (bytes + tableBytes) / MEAN_FILE_BYTES_MIN;
+        || (files > FILES_FREE + (bytes + tableBytes) / MEAN_FILE_BYTES_MIN
+            && stepFiles(freeBytes) >= JOINED_FILES_MIN);
   }
 
   /** Returns true if a request to free space has something to gain. */
@@ -51,14 +55,14 @@ record BlobSpace(long files, long bytes, long garbageBytes, long tableBytes) {
     return garbageBytes > bytes / 100;
   }
 
-  /** Returns the number of the oldest files that the next step empties. */
-  long stepFiles() {
+  /**
+   * Returns the number of the oldest files that the next step empties; 0 if the disk is too full.
+   */
+  long stepFiles(long freeBytes) {
     double share = (double) Math.max(STEP_BYTES_MIN, tableBytes) / bytes;
-    return Math.min(files, (long) Math.ceil(files * share));
-  }
-
-  /** Returns the most that this step writes before it frees anything. */
-  long stepBytesMax() {
-    return tableBytes + Math.min(bytes - garbageBytes, stepFiles() * FILE_BYTES);
+    long wanted = Math.min(files, (long) Math.ceil(files * share));
+    // A step writes before it frees anything, and a full disk stops RocksDB.
+    long room = freeBytes / 2 - tableBytes;
+    return bytes - garbageBytes <= room ? wanted : Math.clamp(room / FILE_BYTES, 0, wanted);
   }
 }

@@ -106,7 +106,7 @@ final class RocksDbEngine implements BlobFileEngine {
     try (var encoded = new org.rocksdb.WriteBatch(BatchEncoder.capacityBytes(batch))) {
       batch.forEach(new BatchEncoder(directory, database, encoded));
       fileRate.addCommit(batch.bytes());
-      blobs.beforeCommit();
+      blobs.look();
       database.rocks().write(database.options().write(), encoded);
     } catch (RocksDBException e) {
       throw RocksDbErrors.using(directory, "commit", e);
@@ -269,7 +269,13 @@ final class RocksDbEngine implements BlobFileEngine {
 
   @Override
   public StorageSizes sizes() {
-    return whileOpen("read sizes", () -> RocksDbFigures.sizes(database));
+    return whileOpen(
+        "read sizes",
+        () -> {
+          // Merges find garbage after the last commit too. A member asks for its size every second.
+          blobs.look();
+          return RocksDbFigures.sizes(database);
+        });
   }
 
   @Override

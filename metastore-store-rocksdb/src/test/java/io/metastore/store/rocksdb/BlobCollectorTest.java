@@ -14,13 +14,13 @@ import io.metastore.api.blob.BlobFileEngine;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageSizes;
 import io.metastore.api.storage.StorageView;
+import io.metastore.api.storage.WriteBatch;
 import io.metastore.testkit.storage.TestThreads;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,16 +49,6 @@ final class BlobCollectorTest {
     }
   }
 
-  private static void commitUntil(BlobFileEngine engine, String what, BooleanSupplier condition)
-      throws Exception {
-    TestThreads.await(
-        what,
-        () -> {
-          put(engine, -1, new byte[1]);
-          return condition.getAsBoolean();
-        });
-  }
-
   @Test
   void garbageIsShownAndFreedOnRequest() throws Exception {
     try (BlobFileEngine engine = BlobStores.open(store)) {
@@ -79,8 +69,25 @@ final class BlobCollectorTest {
   void coldValuesDoNotKeepTheSpaceOfHotOnes() throws Exception {
     try (BlobFileEngine engine = BlobStores.open(store)) {
       flushes(engine, 32, 8 * (int) MIB);
-      commitUntil(engine, "free space", () -> engine.sizes().totalBytes() < 110 * MIB);
+      TestThreads.await("free space", () -> engine.sizes().totalBytes() < 110 * MIB);
       assertColdValues(engine, 32);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void garbageIsCollectedWithoutAFurtherCommit() throws Exception {
+    try (BlobFileEngine engine = BlobStores.open(store)) {
+      WriteBatch deletes = new WriteBatch();
+      for (int n = 0; n < 1200; n++) {
+        put(engine, n, value(n, 128 << 10));
+        if (n % 10 != 0) {
+          deletes.delete(Keyspace.CURRENT, key(n));
+        }
+      }
+      engine.commit(deletes);
+      engine.flush();
+      TestThreads.await("free space", () -> engine.sizes().totalBytes() < 90 * MIB);
     }
   }
 
@@ -89,7 +96,12 @@ final class BlobCollectorTest {
   void manySmallFilesAreJoined() throws Exception {
     try (BlobFileEngine engine = BlobStores.open(store)) {
       flushes(engine, 80, 1);
-      commitUntil(engine, "fewer files", () -> blobFiles(store).size() <= 64);
+      TestThreads.await(
+          "fewer files",
+          () -> {
+            put(engine, -1, new byte[1]);
+            return blobFiles(store).size() <= 64;
+          });
       assertColdValues(engine, 80);
     }
   }
@@ -157,8 +169,9 @@ final class BlobCollectorTest {
     assertTrue(new BlobSpace(400, 10_000 * MIB, 2500 * MIB, 100 * MIB).isDue(4000 * MIB));
     BlobSpace due = new BlobSpace(400, 10_000 * MIB, 3100 * MIB, 100 * MIB);
     assertTrue(due.isDue(plenty));
-    assertEquals(4, due.stepFiles());
-    assertEquals(228 * MIB, due.stepBytesMax());
+    assertEquals(4, due.stepFiles(plenty));
+    assertEquals(1, due.stepFiles(300 * MIB));
+    assertEquals(0, due.stepFiles(250 * MIB));
     // Each step would rewrite all the small values.
     assertFalse(new BlobSpace(100, 500 * MIB, 400 * MIB, 10_000 * MIB).isDue(plenty));
   }

@@ -1,7 +1,5 @@
 package io.metastore.store.rocksdb;
 
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import java.util.concurrent.ExecutionException;
 import static io.metastore.store.rocksdb.BlobStores.blobFiles;
 import static io.metastore.store.rocksdb.BlobStores.key;
 import static io.metastore.store.rocksdb.BlobStores.put;
@@ -9,6 +7,7 @@ import static io.metastore.store.rocksdb.BlobStores.value;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,6 +23,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;

@@ -26,6 +26,11 @@ record BlobSpace(long files, long bytes, long garbageBytes, long tableBytes) {
   /** With less garbage, a collection would write very much for each byte that it frees. */
   private static final int GARBAGE_SHARE_MIN = 16;
 
+  // A member refuses puts until its disk has somewhat more room than its reserve (ADR 12). These
+  // bounds lie above the two parts of that room, so that garbage does not cause the refusal.
+  private static final long WORKING_BYTES = 256L << 20;
+  private static final long REWRITE_BYTES_MAX = 2560L << 20;
+
   // Each flush makes a file, however small, and a single live value keeps it.
   private static final int FILES_FREE = 64;
   private static final long MEAN_FILE_BYTES_MIN = 2L << 20;
@@ -45,9 +50,15 @@ record BlobSpace(long files, long bytes, long garbageBytes, long tableBytes) {
   boolean isDue(long freeBytes) {
     long live = bytes - garbageBytes + tableBytes;
     return garbageBytes > GARBAGE_BYTES_FREE + GARBAGE_PER_LIVE_BYTE * live
-        || (garbageBytes > freeBytes / 2 && garbageBytes > live / GARBAGE_SHARE_MIN)
+        || (isScarce(freeBytes) && garbageBytes > live / GARBAGE_SHARE_MIN)
         || (files > FILES_FREE + (bytes + tableBytes) / MEAN_FILE_BYTES_MIN
             && stepFiles(freeBytes) >= JOINED_FILES_MIN);
+  }
+
+  private boolean isScarce(long freeBytes) {
+    // Twice the size, because the reserve is for the other families too.
+    long reserve = WORKING_BYTES + Math.min(2 * (bytes + tableBytes), REWRITE_BYTES_MAX);
+    return freeBytes < Math.max(reserve, 2 * garbageBytes);
   }
 
   /** Returns true if a request to free space has something to gain. */

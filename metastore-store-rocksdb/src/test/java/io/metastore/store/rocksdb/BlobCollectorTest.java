@@ -175,4 +175,14 @@ final class BlobCollectorTest {
     // Each step would rewrite all the small values.
     assertFalse(new BlobSpace(100, 500 * MIB, 400 * MIB, 10_000 * MIB).isDue(plenty));
   }
+
+  /** The free space is that from which a member with such a store accepts puts again (ADR 12). */
+  @Test
+  void garbageDoesNotKeepTheAlarmOfADiskRaised() {
+    assertTrue(new BlobSpace(8, 126 * MIB, 42 * MIB, MIB).isDue(290 * MIB));
+    assertTrue(new BlobSpace(64, 2000 * MIB, 300 * MIB, MIB).isDue(2400 * MIB));
+    assertTrue(new BlobSpace(400, 10_000 * MIB, 700 * MIB, MIB).isDue(2450 * MIB));
+    assertFalse(new BlobSpace(8, 126 * MIB, 42 * MIB, MIB).isDue(1000 * MIB));
+    assertFalse(new BlobSpace(400, 10_000 * MIB, 700 * MIB, MIB).isDue(4000 * MIB));
+  }
 }

@@ -70,7 +70,9 @@ final class RocksDbEngine implements BlobFileEngine {
       } else {
         ManifestChecksum.check(real);
       }
+      LeftBlobFiles left = LeftBlobFiles.in(real);
       database = Database.open(real, settings, create);
+      left.deleteUnused(database);
       if (create) {
         StoreMarkers.endCreation(real);
       }

@@ -96,6 +96,19 @@ final class BlobFilesTest {
   }
 
   @Test
+  void aFileThatACrashLeftUnfinishedIsDeleted() throws IOException {
+    Path file;
+    try (var engine = BlobStores.open(store)) {
+      file = fill(engine);
+    }
+    Files.write(store.resolve("000999.blob"), Arrays.copyOf(Files.readAllBytes(file), BYTES));
+    // A file of the store stays, even if it has lost its end too.
+    Files.write(file, Arrays.copyOf(Files.readAllBytes(file), BYTES));
+    BlobStores.open(store).close();
+    assertEquals(List.of(file), blobFiles(store));
+  }
+
+  @Test
   void aLaterFormatIsRefused() throws IOException {
     BlobStores.open(store).close();
     Files.writeString(store.resolve("ENGINE"), "rocksdb 3\nrelease=9.0.0\n");

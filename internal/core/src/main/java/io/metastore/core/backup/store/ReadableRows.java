@@ -25,6 +25,9 @@ import java.util.stream.Stream;
  *   … k/17 | damaged | k/32 … k/55 | damaged | k/70 …      seeks: k/2, k/3, k/4
  * </pre>
  *
+ * <p>A damaged value in a blob file fails only the ranges that have its key. Bisection finds that
+ * key.
+ *
  * <p>Belongs to one thread.
  */
 final class ReadableRows {
@@ -55,10 +58,9 @@ final class ReadableRows {
     Deque<KeyRange> left = new ArrayDeque<>(List.of(KeyRange.all()));
     while (!left.isEmpty()) {
       Optional<KeyRange> rest = rows.read(left.pop(), ScanDirection.FORWARD);
-      if (rest.isPresent()) {
-        rest = rows.read(rest.get(), ScanDirection.BACKWARD);
+      if (rest.isPresent() && !rows.skipValue(rest.get(), left)) {
+        rows.read(rest.get(), ScanDirection.BACKWARD).ifPresent(range -> rows.split(range, left));
       }
-      rest.ifPresent(range -> rows.split(range, left));
     }
     return rows.gaps;
   }
@@ -85,6 +87,49 @@ final class ReadableRows {
         throw e;
       }
       return Optional.of(rest).filter(unread -> !unread.isEmpty());
+    }
+  }
+
+  /** Returns true if a gap is a single key, which exists. */
+  static boolean isOneKey(KeyRange gap) {
+    return gap.to().filter(to -> Arrays.equals(to, after(gap.from()))).isPresent();
+  }
+
+  /** Splits a range at its first damage and returns true, if that has hit only one key. */
+  private boolean skipValue(KeyRange range, Deque<KeyRange> left) {
+    byte[] key = firstFailure(range.from());
+    byte[] next = after(key);
+    if (!range.contains(key) || !fails(key, next) || fails(next, after(next))) {
+      return false;
+    }
+    gaps.add(KeyRange.of(key, next));
+    left.push(new KeyRange(next, range.to()));
+    left.push(KeyRange.of(range.from(), key));
+    return true;
+  }
+
+  /** Returns the first key that a range must include to fail, or the beginning of that key. */
+  private byte[] firstFailure(byte[] from) {
+    byte[] key = {};
+    while (key.length < DEPTH_MAX && !fails(from, after(key))) {
+      key = after(key);
+      for (int bit = 1 << (Byte.SIZE - 1); bit > 0; bit >>= 1) {
+        byte[] higher = key.clone();
+        higher[key.length - 1] |= (byte) bit;
+        if (!fails(from, higher)) {
+          key = higher;
+        }
+      }
+    }
+    return key;
+  }
+
+  private boolean fails(byte[] from, byte[] to) {
+    try {
+      boolean unused = Arrays.compareUnsigned(from, to) < 0 && readsRow(KeyRange.of(from, to));
+      return false;
+    } catch (StorageException damaged) {
+      return true;
     }
   }
 
@@ -115,14 +160,20 @@ final class ReadableRows {
   }
 
   private boolean hasRow(KeyRange range) {
+    try {
+      return readsRow(range);
+    } catch (StorageException damaged) {
+      return false;
+    }
+  }
+
+  private boolean readsRow(KeyRange range) {
     try (Cursor rows = view.scan(keyspace, range, ScanDirection.FORWARD)) {
       if (!rows.next()) {
         return false;
       }
       byte[] unused = rows.value();
       return true;
-    } catch (StorageException damaged) {
-      return false;
     }
   }
 

@@ -77,13 +77,16 @@ public final class ReadableStore {
       List<KeyRange> gaps =
           ReadableRows.scan(
               damaged.view(), Keyspace.CURRENT, (key, record) -> copy(key, record, writer));
-      long named = gaps.isEmpty() ? 0 : copyByName(gaps, writer);
+      List<KeyRange> wide = gaps.stream().filter(gap -> !ReadableRows.isOneKey(gap)).toList();
+      Set<byte[]> keys = knownKeys(wide);
+      gaps.stream().filter(ReadableRows::isOneKey).forEach(gap -> keys.add(gap.from()));
+      long named = copyByName(keys, writer);
       StoreState copied = writer.finish();
       long unnamed = damaged.keys() - copied.keys() - named;
-      String where = gaps.stream().map(this::describe).collect(Collectors.joining(","));
+      String where = wide.stream().map(this::describe).collect(Collectors.joining(","));
       if (unnamed > 0) {
         missing.accept((unnamed == 1 ? "1 key" : unnamed + " keys") + where);
-      } else if (damaged.keys() == UNKNOWN_KEYS && !gaps.isEmpty()) {
+      } else if (damaged.keys() == UNKNOWN_KEYS && !wide.isEmpty()) {
         missing.accept("perhaps keys" + where);
       }
       engine.commit(MirrorTable.restoring(header.getMirror(), copied));
@@ -142,12 +145,12 @@ public final class ReadableStore {
   }
 
   /**
-   * Gets each key in a gap that the history names. A scan fails if any file is damaged in its
-   * range, but a get needs only the file with its key. Returns the number of gets that fail.
+   * Gets the known keys of the gaps. A scan fails if any file is damaged in its range, but a get
+   * needs only the file with its key. Returns the number of gets that fail.
    */
-  private long copyByName(List<KeyRange> gaps, StoreWriter writer) throws IOException {
+  private long copyByName(Set<byte[]> keys, StoreWriter writer) throws IOException {
     long failed = 0;
-    for (byte[] key : knownKeys(gaps)) {
+    for (byte[] key : keys) {
       Optional<byte[]> record = Optional.empty();
       try {
         record = damaged.view().get(Keyspace.CURRENT, key);
@@ -162,11 +165,12 @@ public final class ReadableStore {
     return failed;
   }
 
+  /** Returns the keys in gaps that the history names. */
   private Set<byte[]> knownKeys(List<KeyRange> gaps) {
     Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
     Revision end = new Revision(damaged.state().revision() + 1, 0);
     try (LogCursor changes = new LogCursor(damaged.view(), new Revision(0, 0), end)) {
-      while (changes.next()) {
+      while (!gaps.isEmpty() && changes.next()) {
         LogEntry change = changes.entry();
         if (change.delete()) {
           keys.remove(change.key());

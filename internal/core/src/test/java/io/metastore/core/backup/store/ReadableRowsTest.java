@@ -1,6 +1,7 @@
 package io.metastore.core.backup.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
@@ -27,8 +28,13 @@ import org.junit.jupiter.api.Test;
 final class ReadableRowsTest {
   private static final long SEED = Seed.of("ReadableRowsTest");
 
-  /** Rows of which some fail every cursor that reaches them. */
-  private record Rows(NavigableSet<String> keys, Set<String> damaged) implements StorageView {
+  /**
+   * Rows of which some fail every cursor that reaches them.
+   *
+   * @param inBlocks true if a seek to just before a damaged row fails too, whatever its range
+   */
+  private record Rows(NavigableSet<String> keys, Set<String> damaged, boolean inBlocks)
+      implements StorageView {
     @Override
     public Optional<byte[]> get(Keyspace keyspace, byte[] key) {
       throw new AssertionError("a scan needs no get");
@@ -39,6 +45,10 @@ final class ReadableRowsTest {
       Iterator<String> left =
           (direction == ScanDirection.FORWARD ? keys : keys.reversed())
               .stream().filter(key -> range.contains(bytes(key))).iterator();
+      String sought = keys.ceiling(new String(range.from(), StandardCharsets.ISO_8859_1));
+      if (inBlocks && direction == ScanDirection.FORWARD && damaged.contains(sought)) {
+        throw StorageException.damage("damaged", null);
+      }
       return new Cursor() {
         private String key = "";
 
@@ -88,7 +98,7 @@ final class ReadableRowsTest {
       List<String> visited = new ArrayList<>();
       List<KeyRange> gaps =
           ReadableRows.scan(
-              new Rows(new TreeSet<>(keys), damaged),
+              new Rows(new TreeSet<>(keys), damaged, true),
               Keyspace.CURRENT,
               (key, value) -> visited.add(new String(key, StandardCharsets.UTF_8)));
 
@@ -101,5 +111,35 @@ final class ReadableRowsTest {
               .filter(key -> gaps.stream().anyMatch(gap -> gap.contains(bytes(key))))
               .collect(Collectors.toSet()));
     }
+  }
+
+  /** A lost blob file has values from the whole range of keys. */
+  @Test
+  void singleDamagedValuesCostNoOtherRow() throws IOException {
+    Random random = new Random(SEED);
+    NavigableSet<String> keys = new TreeSet<>();
+    Set<String> damaged = new HashSet<>();
+    for (int n = 0; n < 200; n++) {
+      String key = "/pods/%d/web-%x".formatted(random.nextInt(40), random.nextInt(4096));
+      keys.add(key);
+      if (random.nextBoolean()) {
+        damaged.add(key);
+      }
+    }
+
+    Set<String> visited = new HashSet<>();
+    List<KeyRange> gaps =
+        ReadableRows.scan(
+            new Rows(keys, damaged, false),
+            Keyspace.CURRENT,
+            (key, value) -> assertTrue(visited.add(new String(key, StandardCharsets.UTF_8))));
+
+    assertEquals(keys.size() - damaged.size(), visited.size());
+    assertTrue(gaps.stream().allMatch(ReadableRows::isOneKey));
+    assertEquals(
+        damaged,
+        gaps.stream()
+            .map(gap -> new String(gap.from(), StandardCharsets.UTF_8))
+            .collect(Collectors.toSet()));
   }
 }

@@ -37,6 +37,19 @@ final class HostNamesIT {
     return Files.createDirectories(folder.resolve(name));
   }
 
+  /** A lookup in a pipe without a writer never ends. */
+  @Test
+  void aStartLooksUpNoName() throws Exception {
+    Path hosts = folder.resolve("hosts");
+    assertEquals(0, new ProcessBuilder("mkfifo", hosts.toString()).start().waitFor());
+    Map<String, String> environment =
+        Map.of(
+            "METASTORE_JAVA_OPTS", ServerProcess.JAVA_OPTIONS + " -Djdk.net.hosts.file=" + hosts);
+    try (ServerProcess server = ServerProcess.launch(member("a"), FreePorts.next(), environment)) {
+      assertBothWrite(server, server);
+    }
+  }
+
   @Test
   void nameWithAnUnderscoreWorksWithTls() throws Exception {
     Map<String, String> environment = knowing("my_store my_other");

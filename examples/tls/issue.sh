@@ -11,8 +11,9 @@ authority=$1 file=$2 name=$3 hosts=${4:-}
   echo "extendedKeyUsage=clientAuth${hosts:+,serverAuth}"
   echo "${hosts:+subjectAltName=$hosts}"
 } > "$file.extensions"
-openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$name" \
-  -keyout "$file.key" -out "$file.request"
+openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -pkeyopt ec_param_enc:named_curve -nodes \
+  -subj "/CN=$name" -keyout "$file.key" -out "$file.request"
+chmod 600 "$file.key"
 openssl x509 -req -in "$file.request" -CA "$authority/ca.crt" -CAkey "$authority/ca.key" \
-  -CAcreateserial -days 365 -extfile "$file.extensions" -out "$file.crt"
+  -set_serial "0x$(openssl rand -hex 16)" -sha256 -days 365 -extfile "$file.extensions" -out "$file.crt"
 rm "$file.request" "$file.extensions"

@@ -21,8 +21,8 @@ case $step in
     ;;
   renew)
     for member in "$@"; do
-      hosts=$(openssl x509 -in "$member/member.crt" -noout -ext subjectAltName \
-        | sed -n '2{s/IP Address/IP/g;s/ //g;p}')
+      hosts=$(openssl x509 -in "$member/member.crt" -noout -text \
+        | sed -n '/X509v3 Subject Alternative Name/{n;s/IP Address/IP/g;s/ //g;p;}')
       "$scripts/issue.sh" authority.new "$member/next" "$member" "$hosts"
       mv "$member/next.key" "$member/member.key"
       mv "$member/next.crt" "$member/member.crt"

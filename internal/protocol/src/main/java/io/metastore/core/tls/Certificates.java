@@ -25,6 +25,11 @@ final class Certificates {
 
   private static final byte[] STAND_IN_NAME = new X500Principal("CN=unreadable").getEncoded();
 
+  private static final String UNNAMED_CURVE =
+      "has a certificate whose key gives the parameters of its curve instead of its name, which"
+          + " neither Java nor etcd accepts. LibreSSL, as on macOS, makes such keys by default;"
+          + " make a new key and certificate with its option -pkeyopt ec_param_enc:named_curve";
+
   private Certificates() {}
 
   /**
@@ -107,6 +112,9 @@ final class Certificates {
       // Version, if it is not 1; serial number, algorithm, issuer, validity, subject, key.
       int serial = fields.isEmpty() || (fields.getFirst()[0] & Der.CONTEXT) == 0 ? 0 : 1;
       if (fields.size() > serial + 5) {
+        if (KeyAlgorithm.spellsCurveOut(fields.get(serial + 5))) {
+          throw new TlsException(file, UNNAMED_CURVE);
+        }
         byte[] content =
             Der.sequence(
                 fields.get(serial),

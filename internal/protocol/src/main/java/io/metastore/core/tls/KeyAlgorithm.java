@@ -10,6 +10,7 @@ import java.security.Security;
 import java.security.Signature;
 import java.security.interfaces.ECPublicKey;
 import java.security.spec.ECParameterSpec;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -105,6 +106,15 @@ enum KeyAlgorithm {
     AlgorithmParameters parameters = AlgorithmParameters.getInstance(name);
     parameters.init(curve);
     return Der.sequence(Der.identifier(EC_KEY), parameters.getEncoded());
+  }
+
+  /** Returns true if an encoded public key is for ECDSA, and has no name for its curve. */
+  static boolean spellsCurveOut(byte[] publicKey) throws IOException {
+    List<byte[]> parts = Der.parts(publicKey);
+    List<byte[]> algorithm = parts.isEmpty() ? List.of() : Der.parts(parts.getFirst());
+    return algorithm.size() == 2
+        && Arrays.equals(algorithm.getFirst(), Der.identifier(EC_KEY))
+        && algorithm.get(1)[0] == Der.SEQUENCE;
   }
 
   /** Returns the curve of an ECDSA key; null for other keys. */

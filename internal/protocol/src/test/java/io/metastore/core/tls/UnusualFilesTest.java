@@ -197,6 +197,25 @@ final class UnusualFilesTest {
   }
 
   @Test
+  void aCurveWithoutItsNameIsNamedAsTheCause() throws Exception {
+    List<byte[]> outer = Der.parts(certificate("CN=authority", "CN=own", LOCALHOST));
+    List<byte[]> fields = new ArrayList<>(Der.parts(outer.getFirst()));
+    List<byte[]> key = Der.parts(fields.get(6));
+    byte[] parameters = Der.sequence(Der.integer(BigInteger.ONE));
+    fields.set(
+        6,
+        Der.sequence(Der.sequence(Der.parts(key.getFirst()).getFirst(), parameters), key.get(1)));
+    byte[] spelledOut =
+        Der.sequence(Der.sequence(fields.toArray(byte[][]::new)), outer.get(1), outer.get(2));
+
+    TlsException own = assertThrows(TlsException.class, () -> load(write(spelledOut)));
+    assertTrue(own.toString().contains("ec_param_enc:named_curve"), own::toString);
+    Files.writeString(trusted, pem("CERTIFICATE", spelledOut));
+    TlsException ofAuthority = assertThrows(TlsException.class, () -> load(usual));
+    assertTrue(ofAuthority.toString().contains("ec_param_enc:named_curve"), ofAuthority::toString);
+  }
+
+  @Test
   void everyBeginningOfACertificateIsCalledDamaged() throws Exception {
     byte[] whole = certificate("", "", LOCALHOST);
     for (int length = 0; length < whole.length; length += length < 20 ? 1 : 20) {

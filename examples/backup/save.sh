@@ -13,8 +13,9 @@ new=$backups/$(date -u +%Y%m%dT%H%M%SZ).snapshot
 figures=$(metastore snapshot save --endpoints="$endpoint" --require-current --json "$new")
 echo "$figures"
 
+[ "$keep" -gt 0 ] || exit 0
 # The new snapshot stays whatever the clock says, and so does one with a higher revision.
-printf '%s\n' "$backups"/*.snapshot | grep -vxF "$new" | head -n -"$((keep - 1))" | while read -r old; do
+printf '%s\n' "$backups"/*.snapshot | grep -vxF "$new" | sort -r | tail -n +"$keep" | while read -r old; do
   found=$(metastore snapshot status "$old" --json | revision)
   if [ -n "$found" ] && [ "$found" -le "$(echo "$figures" | revision)" ]; then
     rm -- "$old"

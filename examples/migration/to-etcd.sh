@@ -20,7 +20,7 @@ case $(etcd --version) in
   *'etcd Version: 3.'[45].*) restorer=etcdctl ;;
   *) restorer=etcdutl ;;
 esac
-"$restorer" snapshot restore --help 2>&1 | grep -q -e --data-dir \
+"$restorer" snapshot restore --help 2>&1 | grep -q -e '--data-dir' \
   || fail "this etcd needs the $restorer of its release on the PATH"
 [ ! -e "$data/member/identity" ] || fail "$data has a member of MetaStore: set DATA to another directory"
 # MetaStore leaves a text in the place of etcd's database.

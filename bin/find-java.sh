@@ -12,6 +12,9 @@
 #   Returns 0 and sets java_home if it finds one. Otherwise returns 1 and sets java_seen to one line for
 #   each Java that it has rejected.
 #
+# require_platform DISTRIBUTION
+#   Returns 1, and prints the reason, if a distribution is for another platform and its runtime does not run.
+#
 # The first suitable Java of JAVA_HOME and PATH is used. Otherwise it is the newest one in the usual
 # folders. Tests set METASTORE_JAVA_ROOT, a prefix for the absolute paths of these folders.
 # shellcheck shell=sh
@@ -90,6 +93,30 @@ java_probe() {
 java_note() {
   java_seen="$java_seen
   $1"
+}
+
+require_platform() {
+  java_machine=$(uname -sm 2>/dev/null) || return 0
+  for java_loader in "${METASTORE_JAVA_ROOT-}"/lib/ld-musl-*; do
+    [ ! -e "$java_loader" ] || java_machine="$java_machine with musl"
+  done
+  # The name of RocksDB's library tells the platform of the build.
+  for java_library in "$1"/native/librocksdbjni*; do
+    case ${java_library##*/}:$java_machine in
+      *-linux64.so:'Linux x86_64' | *-linux-aarch64.so:'Linux aarch64') return 0 ;;
+      *-osx-x86_64.jnilib:'Darwin x86_64' | *-osx-arm64.jnilib:'Darwin arm64') return 0 ;;
+      *-linux64.so:*) java_platform='Linux with glibc on x86-64' ;;
+      *-linux-aarch64.so:*) java_platform='Linux with glibc on arm64' ;;
+      *-osx-x86_64.jnilib:*) java_platform='macOS on x86-64' ;;
+      *-osx-arm64.jnilib:*) java_platform='macOS on arm64' ;;
+      *) return 0 ;;
+    esac
+  done
+  # An emulator such as Rosetta may run it all the same, and a machine with glibc may have musl too.
+  ! (unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS && "$1/runtime/bin/java" -version) >/dev/null 2>&1 || return 0
+  echo "metastore: the distribution in $1 is built for $java_platform, and its Java runtime does not run on this" \
+    "platform ($java_machine). Use a distribution that is built for this platform; a build is for the machine that runs it." >&2
+  return 1
 }
 
 # java_missing PROGRAM WANTED ADVICE: prints the result of a search without success to standard error.

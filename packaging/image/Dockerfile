@@ -1,12 +1,15 @@
 # MetaStore on a base of your choice. The context is a folder with one tarball:
 #   docker build -f packaging/image/Dockerfile -t metastore metastore-app/target
-# The base needs glibc, libstdc++, the locale C.UTF-8 and a shell.
+# The tarball must have been built on Linux, for the architecture of the image.
+# The base needs glibc, libstdc++, the locale C.UTF-8 and a shell with its usual tools.
 ARG BASE=docker.io/library/debian:12-slim
 
 FROM $BASE AS unpacked
 ADD metastore-*.tar.gz /unpacked/
 # Nobody reads the manual inside a container.
 RUN mv /unpacked/metastore-* /metastore && cd /metastore && rm -rf ./*.md docs examples packaging
+# A tarball for another platform, such as that of a Mac, ends the build here.
+RUN /metastore/bin/metastore version
 
 FROM $BASE
 RUN command -v wget \

@@ -70,10 +70,11 @@ final class FakeMachine {
   }
 
   /** Sets what the kernel says of large pages. */
-  void transparentHugePages(String modes) throws IOException {
+  void transparentHugePages(String modes, long pageBytes) throws IOException {
     Path file = root.resolve("sys/kernel/mm/transparent_hugepage/enabled");
     Files.createDirectories(file.getParent());
     Files.writeString(file, modes + "\n");
+    Files.writeString(file.resolveSibling("hpage_pmd_size"), pageBytes + "\n");
   }
 
   /** Puts all processes into a control group with a limit for their memory. */

@@ -176,9 +176,13 @@ class LauncherTest {
     String launcher = home.resolve("bin/metastore").toString();
     String option = " -XX:+UseTransparentHugePages ";
     assertFalse(machine.run(launcher).output().contains(option), "no such machine");
-    machine.transparentHugePages("always madvise [never]");
+    machine.transparentHugePages("always madvise [never]", 2 << 20);
     assertFalse(machine.run(launcher).output().contains(option), "they are off");
-    machine.transparentHugePages("always [madvise] never");
+    for (int mebibytes : new int[] {32, 512}) {
+      machine.transparentHugePages("always [madvise] never", mebibytes << 20);
+      assertFalse(machine.run(launcher).output().contains(option), mebibytes + " MiB is too large");
+    }
+    machine.transparentHugePages("always [madvise] never", 2 << 20);
     machine.set("METASTORE_JAVA_OPTS", "-XX:-UseTransparentHugePages");
     String output = machine.run(launcher).output();
     assertTrue(output.contains(option), output);

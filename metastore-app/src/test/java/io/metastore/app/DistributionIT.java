@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.metastore.api.file.ShellWords;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -124,7 +125,8 @@ class DistributionIT {
     try (ServerProcess server =
         ServerProcess.launch(shell, second, FreePorts.next(), Map.of("METASTORE_JAVA_OPTS", ""))) {
       server.awaitLine("ready to serve client requests");
-      assertTrue(server.errors().contains("run bin/make-start-cache"), server.errors());
+      String advice = "run: " + ShellWords.quoted(unpacked.toRealPath() + "/bin/make-start-cache");
+      assertTrue(server.errors().contains(advice), server.errors());
     }
   }
 

@@ -1,6 +1,7 @@
 package io.metastore.app.cli;
 
 import io.metastore.api.AutoCluster;
+import io.metastore.api.file.ShellWords;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.app.config.ConfigException;
 import io.metastore.app.config.Dialect;
@@ -281,7 +282,8 @@ final class ServeCommand implements Callable<Integer> {
           .addKeyValue("cache", folder)
           .log(
               "the start cache does not fit the jars or the JVM's options, so the first requests"
-                  + " are slow; if the jars or their times have changed, run bin/make-start-cache");
+                  + " are slow; if the jars or their times have changed, let their owner run: {}",
+              ShellWords.quoted(Path.of(folder).resolveSibling("bin/make-start-cache").toString()));
     }
   }
 

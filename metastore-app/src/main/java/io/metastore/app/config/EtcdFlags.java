@@ -73,7 +73,7 @@ public final class EtcdFlags {
           any("", "distributed-tracing-address", "distributed-tracing-service-name"),
           any("", "distributed-tracing-instance-id", "distributed-tracing-sampling-rate"),
           // Features that an operator may miss, but does not depend on for safety.
-          bool("there is no /debug/pprof; use jcmd or JFR", "enable-pprof"),
+          bool("there is no /debug/pprof; use JFR or runtime/bin/jcmd", "enable-pprof"),
           bool("the process is not locked in memory", "memory-mlock"),
           bool(
               "it sends no traces; add OpenTelemetry's Java agent: docs/monitoring.md#traces",

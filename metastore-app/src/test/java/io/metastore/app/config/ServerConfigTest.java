@@ -562,7 +562,8 @@ final class ServerConfigTest {
         config(Map.of("ETCD_LOGGER", "zap"), "snapshot-count=5", "enable-pprof=true");
     assertEquals(List.of("ETCD_LOGGER=zap", "--snapshot-count=5"), config.remarks().ignored());
     assertEquals(
-        List.of("--enable-pprof=true has no effect: there is no /debug/pprof; use jcmd or JFR"),
+        List.of(
+            "--enable-pprof=true has no effect: there is no /debug/pprof; use JFR or runtime/bin/jcmd"),
         config.remarks().warnings());
   }
 

@@ -59,7 +59,8 @@ final class EncryptedKey {
     } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
       throw new TlsException(
           file,
-          "is damaged, or is not encrypted as PKCS#8 with PBKDF2; convert it with:"
+          "is damaged, or is not encrypted as PKCS#8 with PBKDF2; convert it where OpenSSL is"
+              + " installed:"
               + " openssl pkcs8 -topk8 -v2 aes256 -in ... -out ...");
     }
     try {

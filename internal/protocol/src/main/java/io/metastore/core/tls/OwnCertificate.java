@@ -82,8 +82,8 @@ record OwnCertificate(Path file, List<X509Certificate> chain, PrivateKey key, In
     if (block.encrypted()) {
       throw new TlsException(
           files.key(),
-          "must be a key without a password; remove the password with: openssl pkey -in"
-              + " ... -out ...");
+          "must be a key without a password; remove the password where OpenSSL is installed:"
+              + " openssl pkey -in ... -out ...");
     }
     String misfit = "is not the key of the certificate in " + files.certificate();
     try {

@@ -129,13 +129,13 @@ final class OwnCertificateTest {
         "EC.crt: contains no private key in PEM format", new KeyFiles(certificate, certificate));
     assertRefused(
         "locked.key: must be a key without a password;"
-            + " remove the password with: openssl pkey -in ... -out ...",
+            + " remove the password where OpenSSL is installed: openssl pkey -in ... -out ...",
         new KeyFiles(
             certificate, files.text("locked.key", pem("ENCRYPTED PRIVATE KEY", new byte[9]))));
     String old = "Proc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,00\n\nAAAA\n";
     assertRefused(
         "old.key: must be a key without a password;"
-            + " remove the password with: openssl pkey -in ... -out ...",
+            + " remove the password where OpenSSL is installed: openssl pkey -in ... -out ...",
         new KeyFiles(
             certificate,
             files.text(

@@ -203,12 +203,13 @@ public final class ClusterFindings {
       cause = "A migration has fenced this cluster, so it refuses changes";
       remedy =
           "Its data is intact. Use the new cluster. To abort a migration whose new cluster has"
-              + " taken no writes, run metastore migrate --unfence.";
+              + " taken no writes, run metastore migrate --from=URL --unfence with a URL of this"
+              + " cluster.";
     } else {
       cause += "a member's data may be damaged";
       remedy =
-          "Compare etcdctl endpoint hashkv, replace the wrong member by an empty one, then run"
-              + " metastore alarm disarm.";
+          "Compare the members' answers to POST /v3/maintenance/hashkv, replace the wrong member"
+              + " by an empty one, then run metastore alarm disarm.";
     }
     return new Finding(OUTAGE, id, "alarm " + alarm.getAlarm(), new Diagnosis(cause, remedy));
   }

@@ -102,7 +102,8 @@ final class DataDirectoryTest {
     }
     StartException moved =
         assertThrows(StartException.class, () -> DataDirectory.open(path, in(temp), OWN));
-    assertContains(String.valueOf(moved.getMessage()), "wal-dir=" + temp, fast.toString());
+    assertContains(
+        String.valueOf(moved.getMessage()), "wal-dir=" + temp, fast.toRealPath().toString());
     // A second data directory of the same member must not take the log over.
     Files.createFile(LogFiles.folder(fast.resolve("f2"), OWN.clusterId()).resolve("log_0-1"));
     StartException taken =

@@ -79,7 +79,7 @@ final class RocksDbEngineTest {
   void storeThatLostItsFilesIsRefused() throws IOException {
     open().close();
     Files.delete(directory.resolve("CURRENT"));
-    assertTrue(refusal().contains(directory.toString()), refusal());
+    assertTrue(refusal().contains(directory.toRealPath().toString()), refusal());
   }
 
   @ParameterizedTest

@@ -47,6 +47,8 @@ abstract class EngineCase {
 
   @BeforeEach
   final void createDirectory() throws IOException {
+    // The temporary folder may be behind a link, and an engine may name a path without it.
+    temp = temp.toRealPath();
     Files.createDirectory(directory());
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -16,16 +17,24 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.condition.EnabledIf;
 
-@DisabledOnOs(value = OS.MAC, disabledReason = "macOS has only 127.0.0.1 of the loopback range")
+@EnabledIf(value = "hasTheLoopbackRange", disabledReason = "as on macOS, only 127.0.0.1 is local")
 class MemberNetworkTest {
   private static final List<String> MEMBERS = List.of("a", "b", "c");
 
   private final Map<String, EchoServer> members = new LinkedHashMap<>();
   private final Map<String, Integer> ports = new LinkedHashMap<>();
   private MemberNetwork network;
+
+  static boolean hasTheLoopbackRange() throws IOException {
+    try (Socket socket = new Socket()) {
+      socket.bind(new InetSocketAddress("127.88.1.2", 0));
+      return true;
+    } catch (BindException e) {
+      return false;
+    }
+  }
 
   @BeforeEach
   void open() throws IOException {

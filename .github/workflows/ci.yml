@@ -92,6 +92,65 @@ jobs:
             */*/target/*-reports
             metastore-raft/target/explorer
 
+  # Each architecture builds and tests its own packages, because the build runs the server to record its start cache.
+  release:
+    name: release, ${{ matrix.arch }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {arch: amd64, os: ubuntu-24.04}
+          - {arch: arm64, os: ubuntu-24.04-arm}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    container:
+      image: debian:12
+      options: --privileged --init --cgroupns=host --shm-size=2g
+    steps:
+      - name: Install what .ci/install expects
+        run: |
+          apt-get update
+          apt-get install --yes --no-install-recommends binutils bzip2 ca-certificates curl git maven
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: bash .ci/install packages
+      - run: packaging/release
+      # The group packages does this for x86-64.
+      - if: matrix.arch == 'arm64'
+        run: bash .ci/release test "$PWD/target"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: release-${{ matrix.arch }}
+          path: target/release
+          retention-days: 1
+
+  joined-release:
+    needs: release
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: release-*
+          path: target
+      - run: packaging/join-releases target/release-amd64 target/release-arm64 target/release
+      - uses: actions/upload-artifact@v4
+        with:
+          name: release
+          path: target/release
+          retention-days: 7
+
   # The README's two commands, on the oldest supported JDK and on macOS.
   readme:
     name: ${{ matrix.os }}, JDK ${{ matrix.java }}

@@ -111,12 +111,7 @@ record NodeStart(
       DataDirectory.Identity identity =
           automatic == null
               ? StartingDirectory.identity(options, stranger)
-              : new Entrance(
-                      options,
-                      automatic,
-                      stranger,
-                      backups.archive().filter(BackupPlan::restoresLostCluster).orElse(null))
-                  .identity();
+              : new Entrance(options, automatic, stranger, restoredArchive(backups)).identity();
       DataDirectory directory = StartingDirectory.open(options, identity, stranger, opened);
       return new NodeStart(
           options, stranger, directory, automatic, backups, defaultHistory, closing);
@@ -130,5 +125,10 @@ record NodeStart(
   LocalPeer localPeer() {
     DataDirectory.Identity identity = directory.identity();
     return stranger.greeting(new Greeting(identity.clusterId(), identity.memberId()));
+  }
+
+  /** Returns the archive from which a lost cluster is restored; null if there is none. */
+  static @Nullable BackupPlan restoredArchive(Backups backups) {
+    return backups.archive().filter(BackupPlan::restoresLostCluster).orElse(null);
   }
 }

@@ -138,7 +138,12 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner, PeerAuthori
     autopilot =
         automatic == null
             ? null
-            : new Autopilot(automatic, replication.piloted(), start.stranger());
+            : new Autopilot(
+                automatic,
+                replication.piloted(),
+                start.stranger(),
+                NodeStart.restoredArchive(start.backups()),
+                views::state);
     if (autopilot != null) {
       report.addVotersMissing(autopilot::votersMissing);
     }

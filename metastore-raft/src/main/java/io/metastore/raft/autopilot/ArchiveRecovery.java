@@ -8,6 +8,7 @@ import io.metastore.backup.archive.Choice;
 import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.location.Location;
+import io.metastore.core.mvcc.StoreState;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.archive.Archiver;
 import io.metastore.raft.backup.MemberRestore;
@@ -24,6 +25,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,9 +33,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Recovery of a cluster that has lost all disks. The instance that would found an empty cluster
- * restores the archive into its directory instead. It then starts like any restored instance.
+ * restores the archive into its directory instead. It then starts like any restored instance. A
+ * {@link Takeover} uses the archive too.
  *
- * <p>Belongs to the thread that starts the member.
+ * <p>Belongs to one thread.
  */
 final class ArchiveRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveRecovery.class);
@@ -114,16 +117,7 @@ final class ArchiveRecovery {
           .log("the archive has no data, so the cluster begins empty");
       return;
     }
-    long highest = 0;
-    for (SeriesSummary one : choice.all()) {
-      highest = Math.max(highest, one.revision());
-      Instant written = Instant.ofEpochMilli(one.log().end().getTimeMillis());
-      if (Duration.between(written, Instant.now()).abs().compareTo(silence) < 0) {
-        throw new IOException(
-            "it was written within the last %d s, so its cluster may still run"
-                .formatted(silence.toSeconds()));
-      }
-    }
+    requireSilence(choice);
     SeriesSummary end = found.get().chosen();
     List<BackupTarget.Entry> files = end.series().folder().list();
     Failure last = failure != null && failure.files().equals(files) ? failure : null;
@@ -131,7 +125,7 @@ final class ArchiveRecovery {
       throw new IOException(last.reason());
     }
     try {
-      restore(found.get(), highest - end.revision() + QuorumRecovery.REVISION_BUMP);
+      restore(found.get(), bump(choice, end), OptionalLong.empty());
     } catch (BackupException | StartException e) {
       // Damage stays, but a disk or a network may recover.
       long pause = last == null ? RETRY.toNanos() : 3 * last.pauseNanos();
@@ -146,7 +140,51 @@ final class ArchiveRecovery {
     }
   }
 
-  private void restore(Choice.Chosen choice, long bump) throws IOException, StartException {
+  /**
+   * Returns true if the archive has entries that a member's store lacks.
+   *
+   * @throws IOException if the archive cannot be restored, or its cluster may still run
+   */
+  boolean isAheadOf(long cluster, StoreState store) throws IOException {
+    SeriesSummary end = silentEnd(ArchiveChoice.in(archive)).chosen();
+    return end.series().clusterId() == cluster
+        ? end.mark().getEnd().getIndex() > store.appliedIndex()
+        : end.revision() >= store.revision();
+  }
+
+  /** Restores the archive into the empty directory, for the successor of a cluster. */
+  void replace(long lostCluster) throws IOException, StartException {
+    ArchiveChoice choice = ArchiveChoice.in(archive);
+    Choice.Chosen end = silentEnd(choice);
+    restore(end, bump(choice, end.chosen()), OptionalLong.of(lostCluster));
+  }
+
+  private Choice.Chosen silentEnd(ArchiveChoice choice) throws IOException {
+    requireSilence(choice);
+    return choice
+        .find(RestorePoint.NEWEST)
+        .unlessRefused()
+        .orElseThrow(() -> new IOException("it has no data"));
+  }
+
+  private void requireSilence(ArchiveChoice choice) throws IOException {
+    for (SeriesSummary one : choice.all()) {
+      Instant written = Instant.ofEpochMilli(one.log().end().getTimeMillis());
+      if (Duration.between(written, Instant.now()).abs().compareTo(silence) < 0) {
+        throw new IOException(
+            "it was written within the last %d s, so its cluster may still run"
+                .formatted(silence.toSeconds()));
+      }
+    }
+  }
+
+  private static long bump(ArchiveChoice choice, SeriesSummary end) {
+    long highest = choice.all().stream().mapToLong(SeriesSummary::revision).max().orElseThrow();
+    return highest - end.revision() + QuorumRecovery.REVISION_BUMP;
+  }
+
+  private void restore(Choice.Chosen choice, long bump, OptionalLong lostCluster)
+      throws IOException, StartException {
     SeriesSummary end = choice.chosen();
     // A random token gives the member and the cluster new ids.
     var cluster =
@@ -155,9 +193,12 @@ final class ArchiveRecovery {
         .addKeyValue("name", options.member().name())
         .addKeyValue("series", end.series().folder())
         .addKeyValue("chosen", end.text())
-        .log("no instance has data, so this one restores the archive");
+        .log(
+            lostCluster.isEmpty()
+                ? "no instance has data, so this one restores the archive"
+                : "no instance has later data, so this one restores the archive");
     MemberRestore.Restored restored =
-        MemberRestore.of(options, cluster).recover(end.series(), bump);
+        MemberRestore.of(options, cluster).recover(end.series(), bump, lostCluster);
     LogLine line = LogLine.warn(LOG).asEvent().addKeyValue("name", options.member().name());
     choice.lost().ifPresent(lost -> line.addKeyValue("lost-series", lost.text()));
     line.addKeyValue("data-until", Instant.ofEpochMilli(end.mark().getEnd().getTimeMillis()))

@@ -1,6 +1,7 @@
 package io.metastore.raft.autopilot;
 
 import io.metastore.api.AutoCluster;
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.consensus.ConsensusStatus;
@@ -8,6 +9,7 @@ import io.metastore.core.message.InstanceState;
 import io.metastore.core.message.LastEntry;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
+import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.ClusterNote;
@@ -28,6 +30,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,8 +75,15 @@ public final class Autopilot {
    * Takes over the membership of a member that has not started.
    *
    * @param stranger the member's end of connections, without its ids
+   * @param archive restores a lost cluster; null if only a person may do that
+   * @param applied returns the state of the member's store
    */
-  public Autopilot(AutoCluster settings, PilotedMember own, LocalPeer stranger)
+  public Autopilot(
+      AutoCluster settings,
+      PilotedMember own,
+      LocalPeer stranger,
+      @Nullable BackupPlan archive,
+      Supplier<StoreState> applied)
       throws IOException, StartException {
     this.settings = settings;
     this.own = own;
@@ -89,7 +100,7 @@ public final class Autopilot {
     shortage = new VoterShortage(settings, own.name());
     departures = new Departures(settings, own, stranger);
     steering = new Steering(settings, own, departures);
-    lookout = new Lookout(settings, own, stranger, () -> state().build());
+    lookout = new Lookout(settings, own, stranger, () -> state().build(), archive, applied);
     removed = own.membership().automate(this::answer);
   }
 

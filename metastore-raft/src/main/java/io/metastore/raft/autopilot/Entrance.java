@@ -103,7 +103,12 @@ public final class Entrance {
           return identity();
         }
         boolean resumes = decide(policy).action() == Action.RESUME;
-        recovery.runIfOrdered(resumes && !policy.found().any(InstanceState::getHasLeader));
+        boolean needed = resumes && !policy.found().any(InstanceState::getHasLeader);
+        if (recovery.runIfOrdered(needed, archive)
+            && survey(founding).any(InstanceState::getHasLeader)) {
+          // The voters have returned meanwhile. Another start undoes the recovery.
+          return identity();
+        }
         if (resumes) {
           return MemberIdentity.stored(options).orElseThrow();
         }

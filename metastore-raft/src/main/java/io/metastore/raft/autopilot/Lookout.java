@@ -1,8 +1,12 @@
 package io.metastore.raft.autopilot;
 
 import io.metastore.api.AutoCluster;
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.InstanceState;
+import io.metastore.core.message.Member;
+import io.metastore.core.mvcc.StoreState;
+import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.transport.LocalPeer;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -16,11 +20,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Task that surveys the other instances while this one has no leader, and now and then on the
- * leader. It finds members that have moved, and notices a removal, a second cluster, or the order
- * to recover.
+ * leader. It finds members that have moved, and notices a removal, a second cluster, the order to
+ * recover, or that a {@link Takeover} is due.
  *
  * <p>Thread-safe; one task calls {@link #look}, and another one {@link #tick}.
  */
@@ -32,6 +37,8 @@ final class Lookout {
   private final PilotedMember own;
   private final LocalPeer stranger;
   private final Supplier<InstanceState> question;
+  private final @Nullable ArchiveRecovery archive;
+  private final Supplier<StoreState> applied;
   private final QuorumRecovery recovery;
   private final RecoveryOffer offer;
   private final WaitLog waitLog;
@@ -50,7 +57,11 @@ final class Lookout {
       AutoCluster settings,
       PilotedMember own,
       LocalPeer stranger,
-      Supplier<InstanceState> question) {
+      Supplier<InstanceState> question,
+      @Nullable BackupPlan archive,
+      Supplier<StoreState> applied) {
+    this.archive = archive == null ? null : new ArchiveRecovery(own.options(), archive);
+    this.applied = applied;
     this.settings = settings;
     this.own = own;
     this.stranger = stranger;
@@ -164,7 +175,7 @@ final class Lookout {
     recovery.forgetCode();
   }
 
-  private Optional<String> offerRecovery(Survey found) throws IOException {
+  private Optional<String> offerRecovery(Survey found) throws InterruptedException, IOException {
     recovery.keepCode(offer);
     InstanceState self = question.get();
     List<InstanceState> all = new ArrayList<>(List.of(self));
@@ -172,11 +183,34 @@ final class Lookout {
     all.addAll(askers.values());
     askers.clear();
     if (RecoveryOffer.isOrdered(self, all) && !own.hasLeader()) {
-      recovery.order(self.getMember());
-      return Optional.of("starts again to recover the cluster from its data");
+      return order(self, /* fromArchive= */ false);
     }
-    waitLog.report(RecoveryOffer.advice(all), found);
+    String advice = RecoveryOffer.advice(all);
+    List<Long> voters = own.log().voters().stream().map(Member::getID).toList();
+    if (archive != null
+        && new Takeover(self, voters, own.membership()::isRemoved, settings, found).isDue()) {
+      try {
+        boolean fromArchive =
+            archive.isAheadOf(self.getCluster(), applied.get())
+                || !Copies.hasCaughtUp(own.options().member().dataDirectory());
+        if (!own.hasLeader()) {
+          return order(self, fromArchive);
+        }
+      } catch (IOException e) {
+        if (Thread.interrupted()) {
+          throw new InterruptedException();
+        }
+        advice += ". No code is needed once the archive can be used: " + FileErrors.describe(e);
+      }
+    }
+    waitLog.report(advice, found);
     return Optional.empty();
+  }
+
+  private Optional<String> order(InstanceState self, boolean fromArchive) throws IOException {
+    recovery.order(self.getMember(), fromArchive);
+    return Optional.of(
+        "starts again to recover the cluster from " + (fromArchive ? "the archive" : "its data"));
   }
 
   private Duration election() {

@@ -27,9 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovery of a cluster whose majority is lost, from the data of one instance.
+ * Recovery of a cluster whose majority is lost, from the data of one instance or from the archive.
  *
- * <p>{@link RecoveryOffer} decides when. This class has the files, and makes the new cluster.
+ * <p>{@link RecoveryOffer} and {@link Takeover} decide when. This class has the files, and makes
+ * the new cluster.
  *
  * <p>Belongs to one thread.
  */
@@ -56,6 +57,8 @@ final class QuorumRecovery {
   private final String addresses;
   // Has the id of the member whose data the next start recovers. The start after that deletes it.
   private final Path orderFile;
+  // Exists if the order is to recover from the archive instead.
+  private final Path archiveFile;
   // The code in the file; null if that is not known.
   private @Nullable String kept;
 
@@ -66,6 +69,7 @@ final class QuorumRecovery {
     doubtFile = directory.resolve("recovery-doubt");
     addresses = String.join(",", settings.addresses());
     orderFile = directory.resolve("recovery-order");
+    archiveFile = directory.resolve("recovery-from-archive");
   }
 
   /** Tells an offer the code that the instance had before a stop or a pause. */
@@ -112,7 +116,11 @@ final class QuorumRecovery {
   }
 
   /** Makes the next start recover. */
-  void order(long member) throws IOException {
+  void order(long member, boolean fromArchive) throws IOException {
+    Files.deleteIfExists(archiveFile);
+    if (fromArchive) {
+      SealedFile.writeText(archiveFile, "");
+    }
     SealedFile.writeText(orderFile, MemberIds.hex(member));
     Files.setLastModifiedTime(orderFile, FileTime.from(Instant.now()));
   }
@@ -121,20 +129,43 @@ final class QuorumRecovery {
    * Sets the member's data aside, and makes the founder of a new cluster from them.
    *
    * @param needed false to drop the order, because there is a cluster again
+   * @return true if the directory is that of the founder now
    */
-  void runIfOrdered(boolean needed) throws IOException, StartException {
+  boolean runIfOrdered(boolean needed, @Nullable ArchiveRecovery archive)
+      throws IOException, StartException {
+    boolean fromArchive = Files.deleteIfExists(archiveFile);
     if (!needed || !isOrdered()) {
       Files.deleteIfExists(orderFile);
-      return;
+      return false;
     }
     DataDirectory.Identity lost = DataDirectory.owner(directory).orElseThrow();
     SetAside.move(directory, lost.memberId());
+    if (fromArchive && archive != null) {
+      return restoreOrUndo(archive, lost.clusterId());
+    }
     Path former = SetAside.folder(directory, lost.memberId());
     Optional<Copies.Copy> better =
         Copies.hasCaughtUp(former)
             ? Optional.empty()
             : new Copies(options).bestAside(lost.clusterId());
     restore(better.map(Copies.Copy::folder).orElse(former), lost.clusterId());
+    return true;
+  }
+
+  /** After a failure the member runs as before, so that its voters or a person can still help. */
+  private boolean restoreOrUndo(ArchiveRecovery archive, long lostCluster)
+      throws IOException, StartException {
+    try {
+      archive.replace(lostCluster);
+      return true;
+    } catch (IOException | StartException e) {
+      LogLine.warn(LOG)
+          .addKeyValue("name", options.member().name())
+          .addKeyValue("because", e.getMessage())
+          .log("the archive cannot be restored, so this instance keeps its data and waits");
+      undoIfInterrupted();
+      return false;
+    }
   }
 
   private boolean isOrdered() throws IOException {

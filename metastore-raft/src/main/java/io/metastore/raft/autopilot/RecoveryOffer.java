@@ -123,7 +123,8 @@ final class RecoveryOffer {
             issuer.get().getName());
   }
 
-  private static Optional<InstanceState> latest(List<InstanceState> all) {
+  /** Returns the running member with the latest log. */
+  static Optional<InstanceState> latest(List<InstanceState> all) {
     return all.stream()
         .filter(InstanceState::hasLast)
         .max(

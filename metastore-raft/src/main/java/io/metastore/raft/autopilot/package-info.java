@@ -13,7 +13,7 @@
  *   Departures        finds evidence that a silent member has ended
  *   VoterShortage     notices that the cluster has shrunk
  *   Lookout           notices a removal, a second cluster or a lost majority
- *   QuorumRecovery    makes a new cluster of one instance's data, when RecoveryOffer decides so
+ *   QuorumRecovery    makes a new cluster of a lost one, when RecoveryOffer or Takeover decides so
  *   WayBack           returns an instance to a fixed list of members
  * </pre>
  *

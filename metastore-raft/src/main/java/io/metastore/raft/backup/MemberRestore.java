@@ -39,7 +39,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Restore of one member of a new cluster from a backup.
@@ -151,13 +153,16 @@ public record MemberRestore(
    */
   public Restored runAsSuccessor(BackupSource backup, long bump, long lostCluster)
       throws StartException, BackupException {
-    BackupHeader header =
-        header(backup.header(), bump, backup.header().getVersion()).toBuilder()
-            .addAllRemovedMembers(backup.header().getRemovedMembersList())
-            .addRemovedMembers(backup.header().getClusterId())
-            .addRemovedMembers(lostCluster)
-            .build();
+    BackupHeader header = successorHeader(backup.header(), bump, lostCluster);
     return run(directory -> copy(directory, backup, header));
+  }
+
+  private BackupHeader successorHeader(BackupHeader backup, long bump, long lostCluster) {
+    return header(backup, bump, backup.getVersion()).toBuilder()
+        .addAllRemovedMembers(backup.getRemovedMembersList())
+        .addRemovedMembers(backup.getClusterId())
+        .addRemovedMembers(lostCluster)
+        .build();
   }
 
   /**
@@ -171,19 +176,27 @@ public record MemberRestore(
    */
   public Restored run(ArchiveSeries series, RestorePoint point, long bump)
       throws StartException, BackupException {
-    return replay(series, point, bump, MemberRestore::version);
+    return replay(series, point, backup -> header(backup, bump, version(backup)));
   }
 
-  /** Restores the end of a series for a recovery, which never raises the cluster version. */
-  public Restored recover(ArchiveSeries series, long bump) throws StartException, BackupException {
-    return replay(series, RestorePoint.NEWEST, bump, BackupHeader::getVersion);
+  /**
+   * Restores the end of a series for a recovery, which never raises the cluster version.
+   *
+   * @param lostCluster as for {@link #runAsSuccessor}; empty if no member of a cluster is left
+   */
+  public Restored recover(ArchiveSeries series, long bump, OptionalLong lostCluster)
+      throws StartException, BackupException {
+    return replay(
+        series,
+        RestorePoint.NEWEST,
+        backup ->
+            lostCluster.isPresent()
+                ? successorHeader(backup, bump, lostCluster.getAsLong())
+                : header(backup, bump, backup.getVersion()));
   }
 
   private Restored replay(
-      ArchiveSeries series,
-      RestorePoint point,
-      long bump,
-      Function<BackupHeader, VersionRecord> version)
+      ArchiveSeries series, RestorePoint point, UnaryOperator<BackupHeader> newHeader)
       throws StartException, BackupException {
     return run(
         directory -> {
@@ -192,7 +205,7 @@ public record MemberRestore(
             try (ArchivedStore archived =
                 ArchivedStore.<StartException>open(series, point, loaded::load)) {
               BackupSource contents = archived.contents();
-              header = header(contents.header(), bump, version.apply(contents.header()));
+              header = newHeader.apply(contents.header());
               if (!loaded.canBecome(contents.header())) {
                 Filled copied = copy(directory, contents, header);
                 return loaded.isCheckpoint() ? ofCheckpoint(header, copied.state()) : copied;

@@ -70,6 +70,11 @@ final class ModelCluster {
     }
     ledUntil = site.now;
     index++;
+    site.require(!site.losesNothing || index > site.acknowledged, "an acknowledged write is lost");
+    site.acknowledged = index;
+    if (site.archive != null) {
+      site.archive.write(this, /* last= */ false);
+    }
     for (ModelPod pod : present) {
       uncalled.remove(pod.member);
       pod.replicate(this);
@@ -92,6 +97,9 @@ final class ModelCluster {
   }
 
   private void elect(@Nullable ModelPod next) {
+    if (leader != null && site.archive != null) {
+      site.archive.write(this, /* last= */ true);
+    }
     leader = next;
     policy = null;
     reports.clear();

@@ -32,12 +32,15 @@ final class ModelPod {
   long listedFrom;
   // True for a release that crashes soon after it is ready.
   boolean crashes;
+  // False for release 0.7.0.
+  boolean takesOver = true;
 
   // The disk.
   @Nullable ModelCluster cluster;
   long member;
   long index;
   String restored = "";
+  private boolean caughtUp;
   private String keptCode = "";
   private long codeIssued;
   private long codeKept;
@@ -112,19 +115,28 @@ final class ModelPod {
     ready = false;
   }
 
+  boolean stops() {
+    return stopsAt != NEVER;
+  }
+
   void delete() {
     kill(0);
     site.pods.remove(this);
     site.stale.put(address, site.within(30));
   }
 
-  /** A voter is always current. A learner needs some seconds for that. */
+  /**
+   * A voter is always current. A learner needs some seconds for that. With an archive, a follower
+   * may lack the last write.
+   */
   void replicate(ModelCluster leading) {
     if (fitFrom == NEVER) {
-      fitFrom = site.within(4);
+      fitFrom = site.within(site.losesNothing ? site.any(List.of(4, 4, 30)) : 4);
     }
     if (leading.isVoter(this) || site.now >= fitFrom) {
-      index = leading.index;
+      boolean lags = site.archive != null && !equals(leading.leader) && site.random.nextBoolean();
+      index = leading.index - (lags ? 1 : 0);
+      caughtUp = true;
     }
     withdrawCode();
   }
@@ -171,8 +183,26 @@ final class ModelPod {
 
   private void enter() {
     Duration waited = ModelSite.TICK.multipliedBy(site.now - started);
-    StartPolicy policy = founding.conclude(site.survey(this, founding.state().build()), waited);
-    switch (policy.decide().action()) {
+    ModelArchive archive = site.archive;
+    boolean restores = archive != null && archive.cluster != null && index == 0;
+    Survey found = site.survey(this, founding.state().build());
+    StartPolicy policy = founding.conclude(found, waited, /* mayClaim= */ !restores);
+    StartPolicy.Action action = policy.decide().action();
+    if (member != 0 && policy.isStranded()) {
+      cluster = null;
+      member = 0;
+      start();
+      return;
+    }
+    boolean begins = action == StartPolicy.Action.CLAIM || action == StartPolicy.Action.RESTORE;
+    if (begins && archive != null && restores && archive.canBeRestored()) {
+      index = archive.index;
+      restored = "archive" + index;
+      site.log("restores: " + this);
+      start();
+      return;
+    }
+    switch (action) {
       case RESUME -> open();
       case FOUND -> {
         site.require(
@@ -196,6 +226,7 @@ final class ModelPod {
 
   private ModelCluster found() {
     member = site.nextId();
+    caughtUp = true;
     ModelCluster founded = new ModelCluster(site, member, index);
     cluster = founded;
     site.log("founds: " + this);
@@ -207,6 +238,7 @@ final class ModelPod {
     // Other data are set aside, and rank below each copy of this cluster's.
     index = joined.equals(cluster) ? index : Math.min(index, 1);
     cluster = joined;
+    caughtUp = false;
     member = site.nextId();
     joined.members.put(member, false);
     joined.uncalled.add(member);
@@ -242,7 +274,24 @@ final class ModelPod {
       }
       if (RecoveryOffer.isOrdered(self, Stream.concat(Stream.of(self), found.states()).toList())) {
         recover(Objects.requireNonNull(cluster));
+      } else if (takesOver && site.archive != null && site.archive.canBeRestored()) {
+        takeOverIfDue(Objects.requireNonNull(cluster), site.archive, found);
       }
+    }
+  }
+
+  private void takeOverIfDue(ModelCluster lost, ModelArchive archive, Survey found) {
+    List<Long> voters = lost.members.keySet().stream().filter(lost.members::get).toList();
+    if (!new Takeover(state().build(), voters, this::knowsAsRemoved, site.settings, found)
+        .isDue()) {
+      return;
+    }
+    boolean fromArchive = archive.index > index || !caughtUp;
+    index = fromArchive ? archive.index : index;
+    Set<Long> replaced = replace(lost);
+    if (fromArchive) {
+      replaced.addAll(Objects.requireNonNull(archive.cluster).removed);
+      replaced.add(archive.cluster.id);
     }
   }
 
@@ -258,12 +307,17 @@ final class ModelPod {
         codeIssued < lost.ledUntil
             ? "the code of an earlier outage drops writes"
             : "a recovery passes over later data");
+    replace(lost);
+  }
+
+  private Set<Long> replace(ModelCluster lost) {
     kill(0);
     withdrawCode();
     restored = "";
     Set<Long> replaced = found().removed;
     replaced.addAll(lost.removed);
     replaced.add(lost.id);
+    return replaced;
   }
 
   private InstanceState.Builder identity() {
@@ -272,6 +326,7 @@ final class ModelPod {
         .setAddress(address)
         .setCluster(cluster == null ? 0 : cluster.id)
         .setMember(member)
+        .setNewcomer(site.archive != null && index == 0 && !caughtUp)
         .setRestored(restored);
   }
 
@@ -298,7 +353,12 @@ final class ModelPod {
       cluster.reports.put(asker.getMember(), asker);
     }
     long id = asker.getCluster() == cluster.id ? asker.getMember() : asker.getCluster();
-    return Optional.of(state().setRemoved(cluster.removed.contains(id)).build());
+    return Optional.of(state().setRemoved(knowsAsRemoved(id)).build());
+  }
+
+  /** The list of removed ids is a part of the store, which a new member lacks. */
+  private boolean knowsAsRemoved(long id) {
+    return cluster != null && cluster.removed.contains(id) && (caughtUp || site.archive == null);
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The pods of an {@link Orchestrator}, with their DNS and their clock. Times are in ticks. */
 final class ModelSite {
@@ -26,6 +27,11 @@ final class ModelSite {
   // The recovery code in the settings, which a pod reads at its start.
   String code = "";
   long now;
+  // Null if the pods have no automatic restore.
+  @Nullable ModelArchive archive;
+  // True if each new cluster must have all acknowledged writes.
+  boolean losesNothing;
+  long acknowledged;
   private final long seed;
   private final List<String> events = new ArrayList<>();
   private long ids;
@@ -59,6 +65,10 @@ final class ModelSite {
 
   List<ModelCluster> led() {
     return clusters.stream().filter(cluster -> cluster.leader != null).toList();
+  }
+
+  boolean allAreReady() {
+    return !pods.isEmpty() && pods.stream().allMatch(pod -> pod.ready && pod.hasLeader());
   }
 
   /** Lets time pass. Returns false if the condition is still not met then. */

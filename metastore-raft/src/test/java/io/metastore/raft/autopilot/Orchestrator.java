@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  *       the zones.
  *   <li>With kept disks and {@code min-voters}, the cluster is as safe and as available as a fixed
  *       list. It also gets through rollouts.
+ *   <li>After {@link OrderlyStops} alone, new instances serve the data without a person.
  * </ul>
  *
  * <p>The model assumes that:
@@ -70,7 +71,7 @@ public final class Orchestrator {
       if (site.pods.isEmpty() || random.nextBoolean()) {
         settle();
         boolean harmless = step(/* settled= */ true);
-        site.require(!harmless || site.await(90, this::allAreReady), "the cluster is stranded");
+        site.require(!harmless || site.await(90, site::allAreReady), "the cluster is stranded");
       } else {
         site.pass(random.nextInt(20));
         if (!site.pods.isEmpty()) {
@@ -108,9 +109,9 @@ public final class Orchestrator {
       site.require(spares > 0 || list.equals(cluster.members), "a voter has lost its id");
     }
     site.pass(90);
-    site.require(site.await(90, this::allAreReady), "the cluster is stranded");
+    site.require(site.await(90, site::allAreReady), "the cluster is stranded");
     roll(1 + random.nextInt(3), pod -> pod.stop(pod::delete), 0);
-    site.require(site.await(90, this::allAreReady), "a rollout strands the cluster");
+    site.require(site.await(90, site::allAreReady), "a rollout strands the cluster");
   }
 
   private void disturb(ModelPod pod) {
@@ -243,21 +244,17 @@ public final class Orchestrator {
     add(random.nextInt(4));
   }
 
-  private boolean allAreReady() {
-    return !site.pods.isEmpty() && site.pods.stream().allMatch(pod -> pod.ready && pod.hasLeader());
-  }
-
   /** Does what the logs advise, and checks the end. */
   private void settle() {
-    for (int attempt = 0; attempt < 3 && !site.await(150, this::allAreReady); attempt++) {
+    for (int attempt = 0; attempt < 3 && !site.await(150, site::allAreReady); attempt++) {
       help();
     }
     site.pass(75);
-    if (!allAreReady()) {
+    if (!site.allAreReady()) {
       help();
       site.pass(150);
     }
-    site.require(allAreReady(), "the advice in the log does not help");
+    site.require(site.allAreReady(), "the advice in the log does not help");
     ModelCluster cluster = site.led().getFirst();
     List<ModelPod> voters = site.pods(cluster::isVoter);
     int wanted = Math.min(site.pods.size(), site.settings.voters());

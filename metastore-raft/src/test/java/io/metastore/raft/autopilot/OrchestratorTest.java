@@ -1,6 +1,7 @@
 package io.metastore.raft.autopilot;
 
 import io.metastore.testkit.storage.Seed;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,8 +30,28 @@ final class OrchestratorTest {
   }
 
   @Test
+  void afterOrderlyStopsNewInstancesServeTheData() {
+    playOrderlyStops(10);
+  }
+
+  @Test
+  @Tag("long")
+  void afterOrderlyStopsNewInstancesServeTheDataInManySchedules() {
+    playOrderlyStops(Integer.getInteger("metastore.orchestrator.schedules", 500));
+  }
+
+  @Test
   void twoCrashingInstancesDoNotOutvoteTwoProvenOnes() {
     new Orchestrator(-1788461665717363111L).play();
+  }
+
+  private static void playOrderlyStops(int schedules) {
+    for (long seed : Seed.random("OrchestratorTest").longs(schedules).toArray()) {
+      for (boolean archived : List.of(true, false)) {
+        new OrderlyStops(seed, archived, /* mayShrink= */ false).play();
+        new OrderlyStops(seed, archived, /* mayShrink= */ true).play();
+      }
+    }
   }
 
   private static void playWithKeptDisks(int schedules) {

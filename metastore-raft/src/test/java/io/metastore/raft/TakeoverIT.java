@@ -1,0 +1,126 @@
+package io.metastore.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.AutoCluster;
+import io.metastore.api.backup.BackupPlan;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.raft.directory.SetAside;
+import io.metastore.testkit.Await;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The automatic restore, when most voters have stopped for good and other members still run. */
+@Tag("faults")
+@Timeout(300)
+final class TakeoverIT {
+  private final Path temp;
+  private final Path archive;
+  private final Instances all;
+
+  TakeoverIT(@TempDir Path temp, @TempDir Path archive) {
+    this.temp = temp;
+    this.archive = archive;
+    all = new Instances(temp);
+  }
+
+  @AfterEach
+  void close() {
+    all.close();
+  }
+
+  /** Starts three voters. New instances take the addresses that stopped ones have left. */
+  private void found(int addresses, Duration logInterval) throws Exception {
+    all.settings =
+        AutoCluster.of("test", all.settings.addresses().subList(0, addresses))
+            .withReplaceAfter(all.settings.replaceAfter())
+            .withStartTimeout(all.settings.startTimeout())
+            .withMinVoters(3);
+    BackupPlan plan =
+        BackupPlan.archive(archive.toUri()).withLogInterval(logInterval).restoringLostCluster();
+    all.adjustment = setup -> setup.backingUp(plan);
+    all.start("a", "b", "c");
+    all.awaitMembers(3, 0);
+  }
+
+  private long put(String name, String key) {
+    return Await.answer("a put", () -> all.store(name).put(key, "v")).revision();
+  }
+
+  private void assertAllHave(String key) {
+    for (String name : all.names()) {
+      assertTrue(Await.answer("a get", () -> all.store(name).get(key)).isPresent(), name);
+    }
+  }
+
+  @Test
+  void oneEarlySuccessorAndLaterOnesServeTheData() throws Exception {
+    found(4, Duration.ofSeconds(1));
+    all.start("d");
+    long before = put("a", "kept");
+    all.stop(List.of("a", "b", "c"));
+
+    all.start("e", "f", "g");
+
+    assertAllHave("kept");
+    assertTrue(put("d", "new") > before + 1_000_000);
+    all.awaitMembers(3, 1);
+  }
+
+  @Test
+  void theArchiveHasWhatTheRemainingMembersLack() throws Exception {
+    found(5, Duration.ofSeconds(1));
+    all.start("d", "e");
+    List<String> voters = all.voters();
+    List<String> learners = all.names().stream().filter(name -> !voters.contains(name)).toList();
+    Set<Long> cutOff = ids(learners);
+    learners.forEach(name -> all.node(name).ignore(ids(voters)));
+    voters.forEach(name -> all.node(name).ignore(cutOff));
+    put(voters.getFirst(), "late");
+    all.stop(voters);
+
+    all.start("f", "g", "h");
+
+    assertAllHave("late");
+    learners.forEach(name -> assertTrue(SetAside.wasUsed(temp.resolve(name)), name));
+  }
+
+  private Set<Long> ids(List<String> names) {
+    return names.stream()
+        .map(name -> all.node(name).consensus().memberId())
+        .collect(Collectors.toSet());
+  }
+
+  @Test
+  void nothingIsTakenOverWhileAVoterMayReturnAndOneThatReturnsLaterJoins() throws Exception {
+    found(3, Duration.ofSeconds(1));
+    put("c", "kept");
+    long cluster = all.node("c").consensus().clusterId();
+    all.stop(List.of("a", "b"));
+    Await.until("a code", () -> Files.exists(temp.resolve("c/recovery-code")));
+
+    AutoCluster brief = all.settings.withStartTimeout(Duration.ofSeconds(8));
+    assertThrows(MetastoreException.class, () -> all.open("d", brief));
+    all.start("a", "b");
+    assertEquals(cluster, all.node("a").consensus().clusterId());
+
+    all.stop(List.of("a", "b"));
+    all.start("d", "e");
+    all.stop(List.of("e"));
+    all.start("a");
+    assertNotEquals(cluster, all.node("a").consensus().clusterId());
+    assertAllHave("kept");
+  }
+}

@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.AutoCluster;
+import io.metastore.api.Metastore;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.backup.archive.ArchiveSeries;
+import io.metastore.backup.location.Location;
 import io.metastore.raft.directory.SetAside;
 import io.metastore.testkit.Await;
 import java.nio.file.Files;
@@ -15,7 +18,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,14 +49,16 @@ final class TakeoverIT {
   }
 
   /** Starts three voters. New instances take the addresses that stopped ones have left. */
-  private void found(int addresses, Duration logInterval) throws Exception {
+  private void found(int addresses) throws Exception {
     all.settings =
         AutoCluster.of("test", all.settings.addresses().subList(0, addresses))
             .withReplaceAfter(all.settings.replaceAfter())
             .withStartTimeout(all.settings.startTimeout())
             .withMinVoters(3);
     BackupPlan plan =
-        BackupPlan.archive(archive.toUri()).withLogInterval(logInterval).restoringLostCluster();
+        BackupPlan.archive(archive.toUri())
+            .withLogInterval(Duration.ofSeconds(1))
+            .restoringLostCluster();
     all.adjustment = setup -> setup.backingUp(plan);
     all.start("a", "b", "c");
     all.awaitMembers(3, 0);
@@ -67,7 +76,7 @@ final class TakeoverIT {
 
   @Test
   void oneEarlySuccessorAndLaterOnesServeTheData() throws Exception {
-    found(4, Duration.ofSeconds(1));
+    found(4);
     all.start("d");
     long before = put("a", "kept");
     all.stop(List.of("a", "b", "c"));
@@ -79,22 +88,62 @@ final class TakeoverIT {
     all.awaitMembers(3, 1);
   }
 
-  @Test
-  void theArchiveHasWhatTheRemainingMembersLack() throws Exception {
-    found(5, Duration.ofSeconds(1));
+  /** Stops all voters after a write that the two other members miss. Returns the names of these. */
+  private List<String> leaveLaggingMembers() throws Exception {
+    found(5);
     all.start("d", "e");
     List<String> voters = all.voters();
     List<String> learners = all.names().stream().filter(name -> !voters.contains(name)).toList();
-    Set<Long> cutOff = ids(learners);
     learners.forEach(name -> all.node(name).ignore(ids(voters)));
-    voters.forEach(name -> all.node(name).ignore(cutOff));
+    voters.forEach(name -> all.node(name).ignore(ids(learners)));
     put(voters.getFirst(), "late");
     all.stop(voters);
+    return learners;
+  }
+
+  @Test
+  void theArchiveHasWhatTheRemainingMembersLack() throws Exception {
+    List<String> lagging = leaveLaggingMembers();
 
     all.start("f", "g", "h");
 
     assertAllHave("late");
-    learners.forEach(name -> assertTrue(SetAside.wasUsed(temp.resolve(name)), name));
+    lagging.forEach(name -> assertTrue(SetAside.wasUsed(temp.resolve(name)), name));
+  }
+
+  @Test
+  void aDamagedArchiveLeavesTheMembersAsTheyWere() throws Exception {
+    List<String> lagging = leaveLaggingMembers();
+    long cluster = all.node(lagging.getFirst()).consensus().clusterId();
+    for (ArchiveSeries series : ArchiveSeries.in(Location.of(archive))) {
+      for (var snapshot : series.snapshots()) {
+        Path file = archive.resolve(snapshot.path().path());
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length - 1] ^= 1;
+        Files.write(file, bytes);
+      }
+    }
+
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      List<Future<Metastore>> waiting =
+          Stream.of("f", "g", "h")
+              .map(name -> threads.submit(() -> all.open(name, all.settings)))
+              .toList();
+      try {
+        Await.until(
+            "a failed restore",
+            () ->
+                lagging.stream()
+                    .anyMatch(
+                        name -> Files.exists(temp.resolve(name).resolve("recovery-failure"))));
+      } finally {
+        waiting.forEach(start -> start.cancel(true));
+      }
+    }
+    all.start("a", "b", "c");
+
+    assertEquals(cluster, all.node("a").consensus().clusterId());
+    assertAllHave("late");
   }
 
   private Set<Long> ids(List<String> names) {
@@ -105,7 +154,7 @@ final class TakeoverIT {
 
   @Test
   void nothingIsTakenOverWhileAVoterMayReturnAndOneThatReturnsLaterJoins() throws Exception {
-    found(3, Duration.ofSeconds(1));
+    found(3);
     put("c", "kept");
     long cluster = all.node("c").consensus().clusterId();
     all.stop(List.of("a", "b"));

@@ -130,6 +130,9 @@ public final class BackupPlan {
    * Returns this archive as the source of a cluster with automatic membership that has lost all
    * disks. The founder then begins with the archive's newest data at a much higher revision. It
    * waits while the archive cannot be read, and begins empty only if the archive is empty.
+   *
+   * <p>New instances also replace a cluster that has lost most voters. They then begin with the
+   * data of a remaining instance, unless the archive is later.
    */
   public BackupPlan restoringLostCluster() {
     require(isArchive(), "only an archive restores a lost cluster");

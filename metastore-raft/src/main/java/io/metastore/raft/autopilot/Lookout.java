@@ -190,6 +190,7 @@ final class Lookout {
     if (archive != null
         && new Takeover(self, voters, own.membership()::isRemoved, settings, found).isDue()) {
       try {
+        recovery.requireNoRecentFailure();
         boolean fromArchive =
             archive.isAheadOf(self.getCluster(), applied.get())
                 || !Copies.hasCaughtUp(own.options().member().dataDirectory());

@@ -48,6 +48,9 @@ final class QuorumRecovery {
 
   private static final Duration ORDER_AGE_MAX = Duration.ofMinutes(1);
 
+  /** Time in which a person can read the code and use it, before the archive is tried again. */
+  private static final Duration FAILURE_PAUSE = Duration.ofMinutes(5);
+
   private final NodeOptions options;
   private final Path directory;
   // Its time of modification says until when the instance has seen no leader.
@@ -59,6 +62,8 @@ final class QuorumRecovery {
   private final Path orderFile;
   // Exists if the order is to recover from the archive instead.
   private final Path archiveFile;
+  // Has the reason why the last such recovery has failed.
+  private final Path failureFile;
   // The code in the file; null if that is not known.
   private @Nullable String kept;
 
@@ -70,6 +75,7 @@ final class QuorumRecovery {
     addresses = String.join(",", settings.addresses());
     orderFile = directory.resolve("recovery-order");
     archiveFile = directory.resolve("recovery-from-archive");
+    failureFile = directory.resolve("recovery-failure");
   }
 
   /** Tells an offer the code that the instance had before a stop or a pause. */
@@ -107,8 +113,16 @@ final class QuorumRecovery {
     if (!"".equals(kept) && Files.deleteIfExists(codeFile)) {
       DurableFiles.syncDirectory(directory);
       Files.deleteIfExists(doubtFile);
+      Files.deleteIfExists(failureFile);
     }
     kept = "";
+  }
+
+  /** Throws the reason of a recovery from the archive that has just failed. */
+  void requireNoRecentFailure() throws IOException {
+    if (Files.exists(failureFile) && age(failureFile).abs().compareTo(FAILURE_PAUSE) < 0) {
+      throw new IOException(SealedFile.readText(failureFile));
+    }
   }
 
   private static Duration age(Path file) throws IOException {
@@ -164,6 +178,7 @@ final class QuorumRecovery {
           .addKeyValue("because", e.getMessage())
           .log("the archive cannot be restored, so this instance keeps its data and waits");
       undoIfInterrupted();
+      SealedFile.writeText(failureFile, String.valueOf(e.getMessage()));
       return false;
     }
   }

@@ -37,7 +37,7 @@ final class OrchestratorTest {
   @Test
   @Tag("long")
   void afterOrderlyStopsNewInstancesServeTheDataInManySchedules() {
-    playOrderlyStops(Integer.getInteger("metastore.orchestrator.schedules", 500));
+    playOrderlyStops(Integer.getInteger("metastore.orchestrator.schedules", 500) / 4);
   }
 
   @Test

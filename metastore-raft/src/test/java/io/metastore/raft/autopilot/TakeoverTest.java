@@ -1,0 +1,78 @@
+package io.metastore.raft.autopilot;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.AutoCluster;
+import io.metastore.core.message.InstanceState;
+import io.metastore.core.message.LastEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** False alarms for member 1, whose fellow voters 2 and 3 have stopped. */
+final class TakeoverTest {
+  private static final long REPLACED_CLUSTER = 6;
+
+  private final Survey found = new Survey(new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
+  private AutoCluster settings = AutoCluster.of("test", List.of("peers:1"));
+
+  private static InstanceState.Builder empty(String name) {
+    return InstanceState.newBuilder().setName(name);
+  }
+
+  private static InstanceState.Builder member(long id, long index) {
+    return empty("member" + id)
+        .setCluster(7)
+        .setMember(id)
+        .setIssuedCode("code")
+        .setLast(LastEntry.newBuilder().setIndex(index));
+  }
+
+  private boolean isDueBeside(InstanceState.Builder... others) {
+    found.answers().clear();
+    for (InstanceState.Builder other : others) {
+      found.answers().put(other.getName(), other.build());
+    }
+    List<Long> voters = List.of(1L, 2L, 3L);
+    return new Takeover(
+            member(1, 10).build(), voters, id -> id == REPLACED_CLUSTER, settings, found)
+        .isDue();
+  }
+
+  @Test
+  void everyAddressMustAnswer() {
+    assertTrue(isDueBeside(empty("a"), empty("b")));
+    found.missing().add("stopped:1");
+    assertFalse(isDueBeside(empty("a"), empty("b")));
+    found.missing().clear();
+    found.unclear().put("paused:1", "timed out");
+    assertFalse(isDueBeside(empty("a"), empty("b")));
+  }
+
+  @Test
+  void aClusterThatWasScaledDownWaits() {
+    assertFalse(isDueBeside(empty("a")));
+    settings = settings.withFounders(1);
+    assertFalse(isDueBeside());
+    assertTrue(isDueBeside(empty("a")));
+    settings = settings.withMinVoters(3);
+    assertFalse(isDueBeside(empty("a")));
+  }
+
+  @Test
+  void theOtherMembersMustBeUnableToDoBetter() {
+    assertTrue(isDueBeside(empty("a"), member(4, 9)));
+    assertFalse(isDueBeside(empty("a"), member(4, 11)), "it has a later log");
+    assertFalse(isDueBeside(empty("a"), member(2, 9)), "a majority runs");
+    assertFalse(isDueBeside(empty("a"), member(4, 9).clearIssuedCode()), "it may have a leader");
+  }
+
+  @Test
+  void dataOfAnotherOriginAreLeftToAPerson() {
+    assertFalse(isDueBeside(empty("a"), empty("b").setRestored("backup")));
+    assertFalse(isDueBeside(empty("a"), member(4, 9).setCluster(8)));
+    assertTrue(isDueBeside(empty("a"), member(4, 9).setCluster(REPLACED_CLUSTER)));
+  }
+}

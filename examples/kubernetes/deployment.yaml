@@ -4,7 +4,8 @@
 #   kubectl create secret generic shop-bucket --from-literal=AWS_ACCESS_KEY_ID=... --from-literal=AWS_SECRET_ACCESS_KEY=...
 #   kubectl apply -f deployment.yaml
 #
-# If all pods are deleted at once, the next ones restore the data from the bucket. The writes of the last minute may be lost.
+# If all pods are deleted at once, the next ones restore the data from the bucket, which takes about two minutes.
+# After a crash, the writes of the last minute may be lost.
 #
 # To go back to a point in time:
 #   1. kubectl delete deployment shop --cascade=foreground
@@ -73,6 +74,14 @@ spec:
       containers:
         - name: shop
           image: registry.example.com/shop:1
+          # Add what your program needs. Without requests, a busy node starves the pods, and they lose their leader.
+          # Java takes a quarter of the memory for its heap. The store also needs memory outside the heap.
+          resources:
+            requests:
+              cpu: 250m
+              memory: 1Gi
+            limits:
+              memory: 1Gi
           # With a workload identity, set the pod's serviceAccountName instead.
           envFrom:
             - secretRef:
@@ -97,7 +106,7 @@ spec:
                   name: shop-cluster
                   key: token
             # Each write is on two disks. The price: two pods must run, so never scale down to one.
-            # Delete one pod at a time. If two go before a successor runs, the cluster needs a recovery by hand.
+            # Delete one pod at a time. If two go before a successor runs, the cluster pauses until it has restored itself.
             - name: METASTORE_AUTOCLUSTER_MINVOTERS
               value: "3"
             # A free vote goes to the node with the fewest voters.

@@ -27,6 +27,10 @@ daemon() {
 # isolate: keeps all that the node writes away from the machine.
 isolate() {
   local folder setting controllers
+  # An overlay may cover the checkout.
+  mkdir "$work/logs"
+  mount --bind "$logs" "$work/logs"
+  logs=$work/logs
   for folder in etc usr var; do
     mkdir "$work/$folder" "$work/$folder.work"
     mount -t overlay -o "lowerdir=/$folder,upperdir=$work/$folder,workdir=$work/$folder.work" overlay "/$folder"
@@ -149,7 +153,7 @@ start_component() {
   daemon "$1" "${flags[@]}" "${@:2}"
 }
 
-# serve_names: answers for the pods of headless Services.
+# serve_names: answers for Services with the addresses of their pods, as for headless ones, and for those pods.
 serve_names() {
   local dns slice hosts
   mkdir "$work/hosts"
@@ -158,8 +162,8 @@ serve_names() {
   while :; do
     kubectl get endpointslices --watch --output-watch-events --output=json |
       jq --unbuffered -r '.object.metadata as $slice | $slice.name + " " + ([select(.type != "DELETED").object.endpoints[]?
-        | select(.hostname and .conditions.ready)
-        | "\(.addresses[0]) \(.hostname).\($slice.labels["kubernetes.io/service-name"]).default.svc.cluster.local"]
+        | select(.conditions.ready) | "\($slice.labels["kubernetes.io/service-name"]).default.svc.cluster.local" as $service
+        | "\(.addresses[0]) \($service)", "\(.addresses[0]) \(.hostname // empty).\($service)"]
         | join(","))' |
       while read -r slice hosts; do
         tr , '\n' <<<"$hosts" >"$work/hosts/$slice"

@@ -49,6 +49,11 @@ final class KubernetesExampleTest {
     assertTrue(number(deployment, POD + "terminationGracePeriodSeconds") > 30 + 20);
     assertTrue(number(deployment, "spec.minReadySeconds") > cluster.replaceAfter().toSeconds());
 
+    String resources = POD + "containers[0].resources.";
+    assertTrue(deployment.containsProperty(resources + "requests.cpu"));
+    assertEquals("1Gi", text(deployment, resources + "requests.memory"));
+    assertEquals("1Gi", text(deployment, resources + "limits.memory"));
+
     String spread = POD + "topologySpreadConstraints[0].";
     assertEquals("kubernetes.io/hostname", text(deployment, spread + "topologyKey"));
     assertEquals("pod-template-hash", text(deployment, spread + "matchLabelKeys[0]"));

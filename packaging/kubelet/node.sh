@@ -12,7 +12,7 @@ claim() {
 
 # await COMMAND...: repeats a command until it succeeds.
 await() {
-  local deadline=$((SECONDS + 300))
+  local deadline=$((SECONDS + 600))
   until "$@" >"$logs/await.log" 2>&1; do
     ((SECONDS < deadline)) || fail "still fails: $*: $(<"$logs/await.log")"
     sleep 2

@@ -107,6 +107,7 @@ spec:
                   key: token
             # Each write is on two disks. The price: two pods must run, so never scale down to one.
             # Delete one pod at a time. If two go before a successor runs, the cluster pauses until it has restored itself.
+            # If two crash and lose their disks, it needs a recovery by hand.
             - name: METASTORE_AUTOCLUSTER_MINVOTERS
               value: "3"
             # A free vote goes to the node with the fewest voters.

@@ -99,7 +99,7 @@ final class Lifecycle {
   void start(
       NodeLogListener listener, @Nullable Autopilot autopilot, Runnable forkTasks, Runnable running)
       throws IOException, StartException {
-    planShutdown(listener);
+    planShutdown(listener, autopilot);
     CompletableFuture<Boolean> started = new CompletableFuture<>();
     try {
       scope.fork("shutdown", () -> shutdown(started, autopilot));
@@ -125,7 +125,7 @@ final class Lifecycle {
   }
 
   /** Plans the steps of the shutdown, in the order in which they run. */
-  private void planShutdown(NodeLogListener listener) {
+  private void planShutdown(NodeLogListener listener, @Nullable Autopilot autopilot) {
     closing.plan("lease checkpoints", this::checkpointLeases);
     closing.plan(
         "leadership",
@@ -139,6 +139,9 @@ final class Lifecycle {
     closing.plan("read barrier", replication::closeBarriers);
     closing.plan("commit stream", applyLoop::close);
     replication.archiver().ifPresent(archiver -> closing.plan("archive", archiver::finish));
+    if (autopilot != null) {
+      closing.plan("note of the stop", () -> announceStop(autopilot));
+    }
     closing.plan("log", this::closeLog);
     closing.plan("tasks", scope);
     closing.plan("snapshots for clients", upkeep.clientSnapshots()::close);
@@ -216,6 +219,12 @@ final class Lifecycle {
       failure.ifPresentOrElse(closed::completeExceptionally, () -> closed.complete(null));
     } catch (RuntimeException | Error e) {
       closed.completeExceptionally(e);
+    }
+  }
+
+  private void announceStop(Autopilot autopilot) {
+    if (!outcome.isCompletedExceptionally() && !closing.hasFailed()) {
+      replication.archiver().ifPresent(archiver -> autopilot.announceStop(archiver.lastWrite()));
     }
   }
 

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -141,6 +142,32 @@ final class TakeoverIT {
       }
     }
     all.start("a", "b", "c");
+
+    assertEquals(cluster, all.node("a").consensus().clusterId());
+    assertAllHave("late");
+  }
+
+  @Test
+  void crashedVotersAreAwaitedAndKeepTheirWrites() throws Exception {
+    found(3);
+    long cluster = all.node("c").consensus().clusterId();
+    // The notes of these stops must not count later.
+    all.stop(List.of("a", "b"));
+    all.start("a", "b");
+    all.node("c").ignore(ids(List.of("a", "b")));
+    put("a", "late");
+    all.crash(List.of("a", "b"));
+
+    // These answer at the addresses of the crashed voters.
+    AutoCluster brief = all.settings.withStartTimeout(Duration.ofSeconds(15));
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      Stream.of("d", "e")
+          .map(name -> threads.submit(() -> all.open(name, brief)))
+          .toList()
+          .forEach(start -> assertThrows(ExecutionException.class, start::get));
+    }
+    all.node("c").ignore(Set.of());
+    all.start("a", "b");
 
     assertEquals(cluster, all.node("a").consensus().clusterId());
     assertAllHave("late");

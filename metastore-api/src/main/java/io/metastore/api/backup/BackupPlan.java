@@ -131,8 +131,9 @@ public final class BackupPlan {
    * disks. The founder then begins with the archive's newest data at a much higher revision. It
    * waits while the archive cannot be read, and begins empty only if the archive is empty.
    *
-   * <p>New instances also replace a cluster that has lost most voters. They then begin with the
-   * data of a remaining instance, unless the archive is later.
+   * <p>New instances also replace a cluster whose missing voters have all stopped in order, if a
+   * remaining instance or the archive has every acknowledged write. An instance notes such a stop
+   * in the archive, and must reach the archive to start again with its disk.
    */
   public BackupPlan restoringLostCluster() {
     require(isArchive(), "only an archive restores a lost cluster");

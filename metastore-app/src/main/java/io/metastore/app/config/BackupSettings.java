@@ -82,8 +82,8 @@ final class BackupSettings {
       Setting.offByDefault(
           "archive-restore",
           BACKUPS,
-          "With --auto-cluster: if no instance has data, or most voters are gone, restore the"
-              + " cluster. The instances wait while the archive cannot be read.");
+          "With --auto-cluster: if no instance has data, or most voters have stopped in order,"
+              + " restore the cluster. The instances wait while the archive cannot be read.");
 
   static final List<Setting<?>> ALL =
       List.of(

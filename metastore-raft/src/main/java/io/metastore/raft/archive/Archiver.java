@@ -189,6 +189,19 @@ public final class Archiver {
     return archivedIndex;
   }
 
+  /** Returns an index after which this member has applied no commands. */
+  public long lastWrite() {
+    long index = member.views().state().appliedIndex();
+    try {
+      while (index > 0 && member.loggedHash(index).equals(Optional.of(0L))) {
+        index--;
+      }
+    } catch (IOException e) {
+      LOG.debug("an entry that cannot be read may have commands", e);
+    }
+    return index;
+  }
+
   /** Returns the name of the series that is written, if a restore would not choose it; else "". */
   public String unchosenSeries() {
     ArchiveSeries series = written;

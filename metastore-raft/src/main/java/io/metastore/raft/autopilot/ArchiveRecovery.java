@@ -8,6 +8,7 @@ import io.metastore.backup.archive.Choice;
 import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.location.Location;
+import io.metastore.core.message.InstanceState;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.archive.Archiver;
@@ -47,6 +48,7 @@ final class ArchiveRecovery {
 
   private final NodeOptions options;
   private final Location archive;
+  private final StopNotes stops;
   // Time in which a running cluster would have written to the archive.
   private final Duration silence;
 
@@ -63,6 +65,7 @@ final class ArchiveRecovery {
   ArchiveRecovery(NodeOptions options, BackupPlan plan) {
     this.options = options;
     archive = Location.of(plan.target());
+    stops = new StopNotes(options.member().dataDirectory(), plan);
     silence = Collections.min(List.of(Archiver.silence(plan), SILENCE_MAX));
   }
 
@@ -141,15 +144,23 @@ final class ArchiveRecovery {
   }
 
   /**
-   * Returns true if the archive has entries that a member's store lacks.
+   * Returns what the archive shows to a member without a leader.
    *
    * @throws IOException if the archive cannot be restored, or its cluster may still run
    */
-  boolean isAheadOf(long cluster, StoreState store) throws IOException {
+  Takeover.Evidence evidence(InstanceState self, StoreState store) throws IOException {
     SeriesSummary end = silentEnd(ArchiveChoice.in(archive)).chosen();
-    return end.series().clusterId() == cluster
-        ? end.mark().getEnd().getIndex() > store.appliedIndex()
-        : end.revision() >= store.revision();
+    long writer = end.series().clusterId();
+    long cluster = end.revision() >= store.revision() ? writer : self.getCluster();
+    return new Takeover.Evidence(
+        cluster,
+        cluster == writer ? end.mark().getEnd().getIndex() : 0,
+        stops.of(cluster),
+        stops.isClaimed(cluster, self.getMember()));
+  }
+
+  StopNotes stops() {
+    return stops;
   }
 
   /** Restores the archive into the empty directory, for the successor of a cluster. */

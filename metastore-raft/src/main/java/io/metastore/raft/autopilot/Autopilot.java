@@ -7,6 +7,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.InstanceState;
 import io.metastore.core.message.LastEntry;
+import io.metastore.core.message.Member;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.mvcc.StoreState;
@@ -14,6 +15,7 @@ import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.ClusterNote;
 import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.MisplacedException;
 import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.options.StartException;
@@ -63,6 +65,8 @@ public final class Autopilot {
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final long startNanos = System.nanoTime();
   private volatile boolean leaving;
+  // True once this run has been in step with a leader.
+  private volatile boolean wasCurrent;
   // Ended by the task that tidies. Until then this instance is not fit, and so gets no vote.
   private volatile boolean newcomer;
   // Written by the task that ticks.
@@ -130,6 +134,8 @@ public final class Autopilot {
     lookout.tick();
     if (!own.fit().getAsBoolean()) {
       unfitNanos = System.nanoTime();
+    } else if (own.hasLeader()) {
+      wasCurrent = true;
     }
     if (isInstance() && ready.isDone() && !leaving) {
       shortage.count(own.log().voters().size());
@@ -290,6 +296,32 @@ public final class Autopilot {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
       LOG.warn("this instance could not hand over its vote, and stops as a member", e);
+    }
+  }
+
+  /**
+   * Leaves a {@link StopNote}. The member must acknowledge no more writes, and its log must be
+   * open.
+   *
+   * @param written index of the last write that the member has applied
+   */
+  public void announceStop(long written) {
+    StopNotes stops = lookout.stops();
+    if (stops == null || !isInstance() || removed.isDone()) {
+      return;
+    }
+    ConsensusStatus status = own.status().get();
+    LastEntry last = own.lastEntry().get();
+    // An earlier run may have acknowledged any entry of the log.
+    LastEntry end = wasCurrent ? last.toBuilder().setIndex(written).build() : last;
+    List<Long> voters = own.log().voters().stream().map(Member::getID).toList();
+    try {
+      stops.announce(cluster, new StopNote(status.memberId(), end, voters));
+    } catch (IOException e) {
+      LogLine.warn(LOG)
+          .addKeyValue("name", own.name())
+          .addKeyValue("because", FileErrors.describe(e))
+          .log("the archive has no note of this stop, so the others treat it like a crash");
     }
   }
 

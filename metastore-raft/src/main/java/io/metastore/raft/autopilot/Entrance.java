@@ -20,6 +20,7 @@ import io.metastore.raft.directory.SetAside;
 import io.metastore.raft.format.FormatMigration;
 import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.join.MemberIdentity;
+import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.options.StartException;
@@ -49,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Entrance {
   private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Duration WITHDRAWAL_PAUSE = Duration.ofSeconds(2);
 
   private final NodeOptions options;
   private final AutoCluster settings;
@@ -79,6 +81,28 @@ public final class Entrance {
    * @throws StartException if the instance is refused, or gets no place in time
    */
   public DataDirectory.Identity identity() throws StartException, InterruptedException {
+    WaitLog log = new WaitLog(options.member().name());
+    long began = System.nanoTime();
+    while (true) {
+      DataDirectory.Identity place = place();
+      try {
+        if (archive != null) {
+          archive.stops().withdraw(place.clusterId(), place.memberId());
+        }
+        return place;
+      } catch (IOException e) {
+        String obstacle =
+            "it must withdraw the note of its stop from the archive: " + FileErrors.describe(e);
+        if (System.nanoTime() - began > settings.startTimeout().toNanos()) {
+          throw StartException.unavailable("instance " + place.name() + " cannot run: " + obstacle);
+        }
+        log.report(obstacle, new Survey(Map.of(), Map.of(), List.of()));
+        TaskScope.pause(WITHDRAWAL_PAUSE.toNanos());
+      }
+    }
+  }
+
+  private DataDirectory.Identity place() throws StartException, InterruptedException {
     Path path = options.member().dataDirectory();
     InstanceAddress.sharedName(settings).ifPresent(stranger.routes()::setCertifiedName);
     try {
@@ -100,14 +124,14 @@ public final class Entrance {
         StartPolicy policy = founding.conclude(survey(founding), Duration.ZERO);
         if (policy.isStranded()) {
           new Copies(options).setAside(stored);
-          return identity();
+          return place();
         }
         boolean resumes = decide(policy).action() == Action.RESUME;
         boolean needed = resumes && !policy.found().any(InstanceState::getHasLeader);
         if (recovery.runIfOrdered(needed, archive)
             && survey(founding).any(InstanceState::getHasLeader)) {
           // The voters have returned meanwhile. Another start undoes the recovery.
-          return identity();
+          return place();
         }
         if (resumes) {
           return MemberIdentity.stored(options).orElseThrow();
@@ -116,7 +140,7 @@ public final class Entrance {
       DataDirectory.Identity place = awaitPlace(founding, stored == null ? founder() : stored);
       if (stored == null && DataDirectory.holdsMember(path)) {
         // It has restored the archive, and the others may have changed meanwhile.
-        return identity();
+        return place();
       }
       if (stored != null && !place.equals(stored)) {
         new Copies(options).passOn(stored, place);

@@ -73,6 +73,11 @@ final class Lookout {
     surveyedNanos = System.nanoTime() - election().toNanos();
   }
 
+  /** Returns null without the automatic restore. */
+  @Nullable StopNotes stops() {
+    return archive == null ? null : archive.stops();
+  }
+
   String issuedCode() {
     return offer.code();
   }
@@ -173,6 +178,10 @@ final class Lookout {
     askers.clear();
     paused.set(false);
     recovery.forgetCode();
+    if (archive != null) {
+      // A claim may have been written, although the attempt failed.
+      archive.stops().dropClaim();
+    }
   }
 
   private Optional<String> offerRecovery(Survey found) throws InterruptedException, IOException {
@@ -187,24 +196,40 @@ final class Lookout {
     }
     String advice = RecoveryOffer.advice(all);
     List<Long> voters = own.log().voters().stream().map(Member::getID).toList();
-    if (archive != null
-        && new Takeover(self, voters, own.membership()::isRemoved, settings, found).isDue()) {
+    Takeover takeover = new Takeover(self, voters, own.membership()::isRemoved, settings, found);
+    if (archive != null && takeover.isDue()) {
       try {
-        recovery.requireNoRecentFailure();
-        boolean fromArchive =
-            archive.isAheadOf(self.getCluster(), applied.get())
-                || !Copies.hasCaughtUp(own.options().member().dataDirectory());
-        if (!own.hasLeader()) {
-          return order(self, fromArchive);
+        Optional<Takeover.Source> source = claim(takeover, archive);
+        if (source.isPresent()) {
+          return order(self, source.get() == Takeover.Source.ARCHIVE);
         }
       } catch (IOException e) {
         if (Thread.interrupted()) {
           throw new InterruptedException();
         }
-        advice += ". No code is needed once the archive can be used: " + FileErrors.describe(e);
+        advice +=
+            ". After orderly stops, no code is needed once the archive can be used: "
+                + FileErrors.describe(e);
       }
     }
     waitLog.report(advice, found);
+    return Optional.empty();
+  }
+
+  /** Returns the source of a takeover, for which the stopped voters now wait; empty if none. */
+  private Optional<Takeover.Source> claim(Takeover takeover, ArchiveRecovery archive)
+      throws IOException {
+    recovery.requireNoRecentFailure();
+    StoreState store = applied.get();
+    Takeover.Evidence evidence = archive.evidence(takeover.self(), store);
+    boolean caughtUp = Copies.hasCaughtUp(own.options().member().dataDirectory());
+    Optional<Takeover.Source> source = takeover.source(evidence, store.appliedIndex(), caughtUp);
+    if (source.isPresent()
+        && archive.stops().claim(evidence.cluster(), takeover.self().getMember(), evidence.notes())
+        && !own.hasLeader()) {
+      return source;
+    }
+    archive.stops().dropClaim();
     return Optional.empty();
   }
 

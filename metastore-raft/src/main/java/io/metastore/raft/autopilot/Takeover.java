@@ -2,7 +2,9 @@ package io.metastore.raft.autopilot;
 
 import io.metastore.api.AutoCluster;
 import io.metastore.core.message.InstanceState;
+import io.metastore.core.message.LastEntry;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
@@ -11,8 +13,9 @@ import java.util.stream.Stream;
  * run. They can elect no leader, and their data keep the new instances from restoring the archive.
  * So the member with the latest log recovers the cluster, as if it had got its code. Immutable.
  *
- * <p>The evidence is that of any automatic restore: the missing voters are at none of the cluster's
- * addresses. The caller also checks that nobody writes the archive.
+ * <p>Absence proves nothing: a voter may have crashed with the only copy of a write, or run behind
+ * a partition. So each missing voter must have left a {@link StopNote}, and the source must reach
+ * as far as all notes. The caller also checks that nobody writes the archive.
  *
  * @param self state of a running member
  * @param voters ids of the voters in its configuration
@@ -24,6 +27,76 @@ record Takeover(
     LongPredicate replaced,
     AutoCluster settings,
     Survey found) {
+  /** Where the new cluster gets its data. */
+  enum Source {
+    OWN_DATA,
+    ARCHIVE
+  }
+
+  /**
+   * What the archive shows.
+   *
+   * @param cluster the member's own, or a later one that has written the archive
+   * @param index end of that cluster's log in the archive; 0 if it has none
+   * @param claimed true if another member has begun to replace that cluster
+   */
+  record Evidence(long cluster, long index, List<StopNote> notes, boolean claimed) {}
+
+  /**
+   * Returns a source with every acknowledged write; empty if the cluster may not have ended by
+   * orderly stops, or no source is known to be complete.
+   *
+   * @param applied index up to which the member's store is complete
+   * @param caughtUp false if the member has never had a whole copy
+   */
+  Optional<Source> source(Evidence archive, long applied, boolean caughtUp) {
+    boolean own = archive.cluster() == self.getCluster();
+    if (archive.claimed() || !haveStopped(archive.notes(), own)) {
+      return Optional.empty();
+    }
+    List<LastEntry> ends = archive.notes().stream().map(StopNote::end).toList();
+    if (own
+        && caughtUp
+        && ends.stream().allMatch(end -> end.getIndex() <= applied || !isLater(end))) {
+      return Optional.of(Source.OWN_DATA);
+    }
+    // A voter that still runs has left no note, and may have been the last leader.
+    boolean coversRunning =
+        !own
+            || running().noneMatch(voters::contains)
+            || archive.index() >= self.getLast().getIndex();
+    return coversRunning && ends.stream().allMatch(end -> end.getIndex() <= archive.index())
+        ? Optional.of(Source.ARCHIVE)
+        : Optional.empty();
+  }
+
+  /** The voters may have changed since this member last heard of them. */
+  private boolean haveStopped(List<StopNote> notes, boolean own) {
+    Optional<LastEntry> latest =
+        notes.stream()
+            .map(StopNote::end)
+            .max(RecoveryOffer.LOG_ORDER)
+            .filter(end -> !own || isLater(end));
+    List<Long> last =
+        latest.isEmpty()
+            ? voters
+            : notes.stream()
+                .filter(note -> note.end().equals(latest.get()))
+                .flatMap(note -> note.voters().stream())
+                .toList();
+    List<Long> known = Stream.concat(running(), notes.stream().map(StopNote::member)).toList();
+    return !notes.isEmpty() && !last.isEmpty() && known.containsAll(last);
+  }
+
+  private boolean isLater(LastEntry end) {
+    return RecoveryOffer.LOG_ORDER.compare(end, self.getLast()) > 0;
+  }
+
+  private Stream<Long> running() {
+    return Stream.concat(Stream.of(self), found.states()).map(InstanceState::getMember);
+  }
+
+  /** Returns true if it is for this member to look for a {@link #source}. */
   boolean isDue() {
     List<InstanceState> all = Stream.concat(Stream.of(self), found.states()).toList();
     List<InstanceState> members =

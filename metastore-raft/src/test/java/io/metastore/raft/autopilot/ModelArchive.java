@@ -1,5 +1,11 @@
 package io.metastore.raft.autopilot;
 
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +16,9 @@ final class ModelArchive {
   // Null while the archive is empty.
   @Nullable ModelCluster cluster;
   long index;
+  // Ids of the clusters that a takeover has claimed.
+  final Set<Long> claimed = new HashSet<>();
+  private final Map<Long, List<StopNote>> notes = new HashMap<>();
   private final ModelSite site;
   private final long interval;
   private long written;
@@ -25,6 +34,15 @@ final class ModelArchive {
       index = led.index;
       written = site.now;
     }
+  }
+
+  List<StopNote> notes(ModelCluster of) {
+    return notes.computeIfAbsent(of.id, id -> new ArrayList<>());
+  }
+
+  /** Returns true if a takeover has made a cluster that has not written the archive yet. */
+  boolean awaitsSuccessor() {
+    return cluster != null && claimed.contains(cluster.id);
   }
 
   boolean canBeRestored() {

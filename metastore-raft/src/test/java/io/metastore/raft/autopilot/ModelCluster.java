@@ -34,6 +34,7 @@ final class ModelCluster {
   @Nullable MemberPolicy policy;
   long index;
   long ledUntil;
+  boolean takenOver;
   private final ModelSite site;
 
   ModelCluster(ModelSite site, long founder, long index) {
@@ -57,7 +58,10 @@ final class ModelCluster {
   }
 
   void tick() {
-    List<ModelPod> present = site.pods(pod -> pod.runs() && members.containsKey(pod.member));
+    List<ModelPod> running = site.pods(pod -> pod.runs() && members.containsKey(pod.member));
+    boolean side =
+        2 * running.stream().filter(pod -> pod.cutOff && isVoter(pod)).count() > voters();
+    List<ModelPod> present = running.stream().filter(pod -> pod.cutOff == side).toList();
     List<ModelPod> voting = present.stream().filter(this::isVoter).toList();
     if (2 * voting.size() <= voters() || (leader != null && !voting.contains(leader))) {
       elect(null);
@@ -71,8 +75,9 @@ final class ModelCluster {
     ledUntil = site.now;
     index++;
     site.require(!site.losesNothing || index > site.acknowledged, "an acknowledged write is lost");
+    site.require(!takenOver, "a takeover has made a second cluster");
     site.acknowledged = index;
-    if (site.archive != null) {
+    if (site.archive != null && leading.reachesArchive()) {
       site.archive.write(this, /* last= */ false);
     }
     for (ModelPod pod : present) {
@@ -91,13 +96,17 @@ final class ModelCluster {
     policy = leading.assessment.add(all, leading.member, passed).orElse(null);
     Optional<Move> move = Optional.ofNullable(policy).flatMap(MemberPolicy::next);
     move.ifPresent(this::change);
+    if (move.isPresent()) {
+      site.pods(pod -> equals(pod.cluster) && pod.runs() && pod.cutOff == leading.cutOff)
+          .forEach(pod -> pod.learnVoters(this));
+    }
     if (move.isPresent() && leading.equals(leader)) {
       steer(leading, Duration.ZERO);
     }
   }
 
   private void elect(@Nullable ModelPod next) {
-    if (leader != null && site.archive != null) {
+    if (leader != null && site.archive != null && leader.reachesArchive()) {
       site.archive.write(this, /* last= */ true);
     }
     leader = next;
@@ -112,7 +121,8 @@ final class ModelCluster {
       return Contact.UNCALLED;
     }
     Optional<ModelPod> pod = find(member);
-    if (pod.filter(ModelPod::isPaused).isPresent()) {
+    boolean side = Objects.requireNonNull(leader).cutOff;
+    if (pod.filter(one -> one.isPaused() || one.cutOff != side).isPresent()) {
       return Contact.SILENT;
     }
     return pod.filter(ModelPod::runs).isPresent() ? Contact.ANSWERS : Contact.ENDED;

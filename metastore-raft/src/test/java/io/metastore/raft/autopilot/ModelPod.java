@@ -34,6 +34,8 @@ final class ModelPod {
   boolean crashes;
   // False for release 0.7.0.
   boolean takesOver = true;
+  // Such pods reach only each other, and DNS hides each side from the other.
+  boolean cutOff;
 
   // The disk.
   @Nullable ModelCluster cluster;
@@ -41,6 +43,8 @@ final class ModelPod {
   long index;
   String restored = "";
   private boolean caughtUp;
+  private boolean noted;
+  private List<Long> voters = List.of();
   private String keptCode = "";
   private long codeIssued;
   private long codeKept;
@@ -48,6 +52,7 @@ final class ModelPod {
   // The process.
   Assessment assessment;
   boolean ready;
+  private boolean crashed;
   private Founding founding;
   private Phase phase = Phase.DOWN;
   private String orderedCode = "";
@@ -83,6 +88,7 @@ final class ModelPod {
     return runs()
         && cluster != null
         && cluster.leader != null
+        && cluster.leader.cutOff == cutOff
         && cluster.members.containsKey(member);
   }
 
@@ -106,6 +112,16 @@ final class ModelPod {
     fitFrom = NEVER;
     stopsAt = NEVER;
     pausedUntil = 0;
+  }
+
+  /** Ends the process before it can complete the archive. */
+  void crash(int seconds) {
+    crashed = true;
+    kill(seconds);
+  }
+
+  boolean reachesArchive() {
+    return !crashed && !(cutOff && site.cutsArchive);
   }
 
   /** Lets the process hand over its vote. */
@@ -138,7 +154,12 @@ final class ModelPod {
       index = leading.index - (lags ? 1 : 0);
       caughtUp = true;
     }
+    learnVoters(leading);
     withdrawCode();
+  }
+
+  void learnVoters(ModelCluster leading) {
+    voters = leading.members.keySet().stream().filter(leading.members::get).toList();
   }
 
   void tick() {
@@ -150,6 +171,7 @@ final class ModelPod {
           || site.now > stopsAt
           || verdict(MemberPolicy::allStop)
           || Objects.requireNonNull(cluster).excuses(this)) {
+        announceStop();
         afterStop.run();
       }
     } else if (phase == Phase.RUNNING) {
@@ -165,12 +187,34 @@ final class ModelPod {
     }
   }
 
+  private void announceStop() {
+    if (site.archive != null
+        && cluster != null
+        && takesOver
+        && runs()
+        && reachesArchive()
+        && cluster.members.containsKey(member)) {
+      site.archive.notes(cluster).add(new StopNote(member, state().getLast(), voters));
+      noted = true;
+    }
+  }
+
+  /** Returns false if the member must not run yet. */
+  private boolean withdrawNote() {
+    if (noted && site.archive != null && cluster != null && reachesArchive()) {
+      site.archive.notes(cluster).removeIf(note -> note.member() == member);
+      noted = site.archive.claimed.contains(cluster.id);
+    }
+    return !noted;
+  }
+
   private boolean verdict(Predicate<MemberPolicy> question) {
     return cluster != null && cluster.policy != null && question.test(cluster.policy);
   }
 
   private void start() {
     phase = Phase.ENTERING;
+    crashed = false;
     started = site.now;
     orderedCode = site.code;
     InstanceState.Builder self = identity().setKnowsCluster(member != 0 || !restored.isEmpty());
@@ -203,7 +247,11 @@ final class ModelPod {
       return;
     }
     switch (action) {
-      case RESUME -> open();
+      case RESUME -> {
+        if (withdrawNote()) {
+          open();
+        }
+      }
       case FOUND -> {
         site.require(
             site.pods(pod -> pod.index > index).isEmpty(), "a cluster is founded beside data");
@@ -221,6 +269,7 @@ final class ModelPod {
 
   private void open() {
     phase = Phase.OPENING;
+    noted = false;
     due = site.within(3);
   }
 
@@ -229,6 +278,7 @@ final class ModelPod {
     caughtUp = true;
     ModelCluster founded = new ModelCluster(site, member, index);
     cluster = founded;
+    voters = List.of(member);
     site.log("founds: " + this);
     open();
     return founded;
@@ -274,24 +324,40 @@ final class ModelPod {
       }
       if (RecoveryOffer.isOrdered(self, Stream.concat(Stream.of(self), found.states()).toList())) {
         recover(Objects.requireNonNull(cluster));
-      } else if (takesOver && site.archive != null && site.archive.canBeRestored()) {
+      } else if (takesOver
+          && reachesArchive()
+          && site.archive != null
+          && site.archive.canBeRestored()) {
         takeOverIfDue(Objects.requireNonNull(cluster), site.archive, found);
       }
     }
   }
 
   private void takeOverIfDue(ModelCluster lost, ModelArchive archive, Survey found) {
-    List<Long> voters = lost.members.keySet().stream().filter(lost.members::get).toList();
-    if (!new Takeover(state().build(), voters, this::knowsAsRemoved, site.settings, found)
-        .isDue()) {
+    Takeover takeover =
+        new Takeover(state().build(), voters, this::knowsAsRemoved, site.settings, found);
+    ModelCluster last = Objects.requireNonNull(archive.cluster);
+    ModelCluster ended = last.id > lost.id ? last : lost;
+    Takeover.Evidence evidence =
+        new Takeover.Evidence(
+            ended.id,
+            ended.equals(last) ? archive.index : 0,
+            archive.notes(ended),
+            archive.claimed.contains(ended.id));
+    Optional<Takeover.Source> source =
+        takeover.isDue() ? takeover.source(evidence, index, caughtUp) : Optional.empty();
+    if (source.isEmpty()) {
       return;
     }
-    boolean fromArchive = archive.index > index || !caughtUp;
+    boolean fromArchive = source.get() == Takeover.Source.ARCHIVE;
     index = fromArchive ? archive.index : index;
+    site.require(index >= site.acknowledged, "a takeover loses an acknowledged write");
+    archive.claimed.add(ended.id);
+    ended.takenOver = true;
     Set<Long> replaced = replace(lost);
     if (fromArchive) {
-      replaced.addAll(Objects.requireNonNull(archive.cluster).removed);
-      replaced.add(archive.cluster.id);
+      replaced.addAll(last.removed);
+      replaced.add(last.id);
     }
   }
 

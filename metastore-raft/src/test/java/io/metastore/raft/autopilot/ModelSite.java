@@ -32,6 +32,8 @@ final class ModelSite {
   // True if each new cluster must have all acknowledged writes.
   boolean losesNothing;
   long acknowledged;
+  // True if the pods that are cut off have lost the archive too.
+  boolean cutsArchive;
   private final long seed;
   private final List<String> events = new ArrayList<>();
   private long ids;
@@ -90,7 +92,8 @@ final class ModelSite {
 
   Survey survey(ModelPod asker, InstanceState question) {
     Survey found = new Survey(new TreeMap<>(), new TreeMap<>(), new ArrayList<>(stale.keySet()));
-    for (ModelPod pod : pods(one -> !one.equals(asker) && one.listedFrom <= now)) {
+    for (ModelPod pod :
+        pods(one -> !one.equals(asker) && one.listedFrom <= now && one.cutOff == asker.cutOff)) {
       pod.answer(question)
           .ifPresentOrElse(
               answer -> found.answers().put(pod.address, answer),

@@ -41,8 +41,26 @@ final class OrchestratorTest {
   }
 
   @Test
+  void aTakeoverLosesNoWriteAndMakesNoSecondCluster() {
+    playOutages(20);
+  }
+
+  @Test
+  @Tag("long")
+  void aTakeoverLosesNoWriteAndMakesNoSecondClusterInManySchedules() {
+    playOutages(Integer.getInteger("metastore.orchestrator.schedules", 500) / 2);
+  }
+
+  @Test
   void twoCrashingInstancesDoNotOutvoteTwoProvenOnes() {
     new Orchestrator(-1788461665717363111L).play();
+  }
+
+  private static void playOutages(int schedules) {
+    for (long seed : Seed.random("OrchestratorTest").longs(schedules).toArray()) {
+      new Outages(seed, /* mayShrink= */ false).play();
+      new Outages(seed, /* mayShrink= */ true).play();
+    }
   }
 
   private static void playOrderlyStops(int schedules) {

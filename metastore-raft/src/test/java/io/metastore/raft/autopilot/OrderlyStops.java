@@ -11,11 +11,13 @@ import java.util.Random;
  * <p><b>After orderly stops alone, in any order and with any overlap, new instances serve the data.
  * No acknowledged write is lost, and no second cluster forms.</b>
  *
- * <p>With an archive, the rule has no exception. Without one, the data need a pod that was ready
- * and stays. And {@code min-voters} then lets the cluster wait for the disks of its voters, because
- * nothing shows that these do not run elsewhere.
+ * <p>With an archive, the only exception is a takeover whose member stops before its cluster has
+ * written the archive. Nothing shows that this cluster has ended. Without one, the data need a pod
+ * that was ready and stays. And {@code min-voters} then lets the cluster wait for the disks of its
+ * voters, because nothing shows that these do not run elsewhere.
  *
- * <p>The first pods may be of release 0.7.0, which makes no {@link Takeover}. All of these stop.
+ * <p>The first pods may be of release 0.7.0, which leaves no {@link StopNote}. All of these stop,
+ * and the cluster may then wait.
  */
 final class OrderlyStops {
   private final ModelSite site;
@@ -52,14 +54,15 @@ final class OrderlyStops {
       add(Math.max(0, size - site.pods(pod -> !pod.stops()).size()));
       site.await(60, () -> site.pods(ModelPod::stops).isEmpty());
       if (!site.await(900, site::allAreReady)) {
-        site.require(mayWait(), "orderly stops have stranded the cluster");
+        site.require(
+            (upgrades && round == 0) || mayWait(), "orderly stops have stranded the cluster");
         return;
       }
     }
   }
 
   private boolean mayWait() {
-    return site.archive == null && site.settings.minVoters() > 1;
+    return site.archive == null ? site.settings.minVoters() > 1 : site.archive.awaitsSuccessor();
   }
 
   private void add(int count) {

@@ -1,5 +1,6 @@
 package io.metastore.raft.autopilot;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +9,7 @@ import io.metastore.core.message.InstanceState;
 import io.metastore.core.message.LastEntry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +41,29 @@ final class TakeoverTest {
     return new Takeover(
             member(1, 10).build(), voters, id -> id == REPLACED_CLUSTER, settings, found)
         .isDue();
+  }
+
+  private static StopNote note(long member, long index, Long... voters) {
+    return new StopNote(member, LastEntry.newBuilder().setIndex(index).build(), List.of(voters));
+  }
+
+  private Optional<Takeover.Source> source(long archived, boolean claimed, StopNote... notes) {
+    return new Takeover(member(1, 10).build(), List.of(1L, 2L, 3L), id -> false, settings, found)
+        .source(new Takeover.Evidence(7, archived, List.of(notes), claimed), 10, true);
+  }
+
+  @Test
+  void eachMissingVoterMustHaveLeftANoteThatTheSourceCovers() {
+    StopNote second = note(2, 10, 1L, 2L, 3L);
+    StopNote third = note(3, 10, 1L, 2L, 3L);
+    StopNote later = note(3, 12, 1L, 2L, 3L);
+    assertEquals(Optional.of(Takeover.Source.OWN_DATA), source(5, false, second, third));
+    assertEquals(Optional.of(Takeover.Source.ARCHIVE), source(12, false, second, later));
+    assertEquals(Optional.empty(), source(12, false, second), "voter 3 may have crashed");
+    assertEquals(Optional.empty(), source(11, false, second, later), "a write is missing");
+    assertEquals(Optional.empty(), source(12, true, second, third), "another has taken over");
+    assertEquals(
+        Optional.empty(), source(12, false, second, note(3, 12, 1L, 3L, 4L)), "voter 4 may run");
   }
 
   @Test

@@ -1,17 +1,21 @@
 package io.metastore.raft.autopilot;
 
 import io.metastore.api.AutoCluster;
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.InstanceState;
 import io.metastore.core.message.LastEntry;
+import io.metastore.core.message.Member;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
+import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.ClusterNote;
 import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.MisplacedException;
 import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.options.StartException;
@@ -28,6 +32,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +65,8 @@ public final class Autopilot {
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final long startNanos = System.nanoTime();
   private volatile boolean leaving;
+  // True once this run has been in step with a leader.
+  private volatile boolean wasCurrent;
   // Ended by the task that tidies. Until then this instance is not fit, and so gets no vote.
   private volatile boolean newcomer;
   // Written by the task that ticks.
@@ -71,8 +79,15 @@ public final class Autopilot {
    * Takes over the membership of a member that has not started.
    *
    * @param stranger the member's end of connections, without its ids
+   * @param archive restores a lost cluster; null if only a person may do that
+   * @param applied returns the state of the member's store
    */
-  public Autopilot(AutoCluster settings, PilotedMember own, LocalPeer stranger)
+  public Autopilot(
+      AutoCluster settings,
+      PilotedMember own,
+      LocalPeer stranger,
+      @Nullable BackupPlan archive,
+      Supplier<StoreState> applied)
       throws IOException, StartException {
     this.settings = settings;
     this.own = own;
@@ -89,7 +104,7 @@ public final class Autopilot {
     shortage = new VoterShortage(settings, own.name());
     departures = new Departures(settings, own, stranger);
     steering = new Steering(settings, own, departures);
-    lookout = new Lookout(settings, own, stranger, () -> state().build());
+    lookout = new Lookout(settings, own, stranger, () -> state().build(), archive, applied);
     removed = own.membership().automate(this::answer);
   }
 
@@ -119,6 +134,8 @@ public final class Autopilot {
     lookout.tick();
     if (!own.fit().getAsBoolean()) {
       unfitNanos = System.nanoTime();
+    } else if (own.hasLeader()) {
+      wasCurrent = true;
     }
     if (isInstance() && ready.isDone() && !leaving) {
       shortage.count(own.log().voters().size());
@@ -279,6 +296,32 @@ public final class Autopilot {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
       LOG.warn("this instance could not hand over its vote, and stops as a member", e);
+    }
+  }
+
+  /**
+   * Leaves a {@link StopNote}. The member must acknowledge no more writes, and its log must be
+   * open.
+   *
+   * @param written index of the last write that the member has applied
+   */
+  public void announceStop(long written) {
+    StopNotes stops = lookout.stops();
+    if (stops == null || !isInstance() || removed.isDone()) {
+      return;
+    }
+    ConsensusStatus status = own.status().get();
+    LastEntry last = own.lastEntry().get();
+    // An earlier run may have acknowledged any entry of the log.
+    LastEntry end = wasCurrent ? last.toBuilder().setIndex(written).build() : last;
+    List<Long> voters = own.log().voters().stream().map(Member::getID).toList();
+    try {
+      stops.announce(cluster, new StopNote(status.memberId(), end, voters));
+    } catch (IOException e) {
+      LogLine.warn(LOG)
+          .addKeyValue("name", own.name())
+          .addKeyValue("because", FileErrors.describe(e))
+          .log("the archive has no note of this stop, so the others treat it like a crash");
     }
   }
 

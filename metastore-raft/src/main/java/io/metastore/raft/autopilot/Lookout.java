@@ -1,8 +1,12 @@
 package io.metastore.raft.autopilot;
 
 import io.metastore.api.AutoCluster;
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.InstanceState;
+import io.metastore.core.message.Member;
+import io.metastore.core.mvcc.StoreState;
+import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.transport.LocalPeer;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -16,11 +20,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Task that surveys the other instances while this one has no leader, and now and then on the
- * leader. It finds members that have moved, and notices a removal, a second cluster, or the order
- * to recover.
+ * leader. It finds members that have moved, and notices a removal, a second cluster, the order to
+ * recover, or that a {@link Takeover} is due.
  *
  * <p>Thread-safe; one task calls {@link #look}, and another one {@link #tick}.
  */
@@ -32,6 +37,8 @@ final class Lookout {
   private final PilotedMember own;
   private final LocalPeer stranger;
   private final Supplier<InstanceState> question;
+  private final @Nullable ArchiveRecovery archive;
+  private final Supplier<StoreState> applied;
   private final QuorumRecovery recovery;
   private final RecoveryOffer offer;
   private final WaitLog waitLog;
@@ -50,7 +57,11 @@ final class Lookout {
       AutoCluster settings,
       PilotedMember own,
       LocalPeer stranger,
-      Supplier<InstanceState> question) {
+      Supplier<InstanceState> question,
+      @Nullable BackupPlan archive,
+      Supplier<StoreState> applied) {
+    this.archive = archive == null ? null : new ArchiveRecovery(own.options(), archive);
+    this.applied = applied;
     this.settings = settings;
     this.own = own;
     this.stranger = stranger;
@@ -60,6 +71,11 @@ final class Lookout {
     recovery.resume(offer);
     waitLog = new WaitLog(own.name());
     surveyedNanos = System.nanoTime() - election().toNanos();
+  }
+
+  /** Returns null without the automatic restore. */
+  @Nullable StopNotes stops() {
+    return archive == null ? null : archive.stops();
   }
 
   String issuedCode() {
@@ -162,9 +178,13 @@ final class Lookout {
     askers.clear();
     paused.set(false);
     recovery.forgetCode();
+    if (archive != null) {
+      // A claim may have been written, although the attempt failed.
+      archive.stops().dropClaim();
+    }
   }
 
-  private Optional<String> offerRecovery(Survey found) throws IOException {
+  private Optional<String> offerRecovery(Survey found) throws InterruptedException, IOException {
     recovery.keepCode(offer);
     InstanceState self = question.get();
     List<InstanceState> all = new ArrayList<>(List.of(self));
@@ -172,11 +192,51 @@ final class Lookout {
     all.addAll(askers.values());
     askers.clear();
     if (RecoveryOffer.isOrdered(self, all) && !own.hasLeader()) {
-      recovery.order(self.getMember());
-      return Optional.of("starts again to recover the cluster from its data");
+      return order(self, /* fromArchive= */ false);
     }
-    waitLog.report(RecoveryOffer.advice(all), found);
+    String advice = RecoveryOffer.advice(all);
+    List<Long> voters = own.log().voters().stream().map(Member::getID).toList();
+    Takeover takeover = new Takeover(self, voters, own.membership()::isRemoved, settings, found);
+    if (archive != null && takeover.isDue()) {
+      try {
+        Optional<Takeover.Source> source = claim(takeover, archive);
+        if (source.isPresent()) {
+          return order(self, source.get() == Takeover.Source.ARCHIVE);
+        }
+      } catch (IOException e) {
+        if (Thread.interrupted()) {
+          throw new InterruptedException();
+        }
+        advice +=
+            ". After orderly stops, no code is needed once the archive can be used: "
+                + FileErrors.describe(e);
+      }
+    }
+    waitLog.report(advice, found);
     return Optional.empty();
+  }
+
+  /** Returns the source of a takeover, for which the stopped voters now wait; empty if none. */
+  private Optional<Takeover.Source> claim(Takeover takeover, ArchiveRecovery archive)
+      throws IOException {
+    recovery.requireNoRecentFailure();
+    StoreState store = applied.get();
+    Takeover.Evidence evidence = archive.evidence(takeover.self(), store);
+    boolean caughtUp = Copies.hasCaughtUp(own.options().member().dataDirectory());
+    Optional<Takeover.Source> source = takeover.source(evidence, store.appliedIndex(), caughtUp);
+    if (source.isPresent()
+        && archive.stops().claim(evidence.cluster(), takeover.self().getMember(), evidence.notes())
+        && !own.hasLeader()) {
+      return source;
+    }
+    archive.stops().dropClaim();
+    return Optional.empty();
+  }
+
+  private Optional<String> order(InstanceState self, boolean fromArchive) throws IOException {
+    recovery.order(self.getMember(), fromArchive);
+    return Optional.of(
+        "starts again to recover the cluster from " + (fromArchive ? "the archive" : "its data"));
   }
 
   private Duration election() {

@@ -27,9 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovery of a cluster whose majority is lost, from the data of one instance.
+ * Recovery of a cluster whose majority is lost, from the data of one instance or from the archive.
  *
- * <p>{@link RecoveryOffer} decides when. This class has the files, and makes the new cluster.
+ * <p>{@link RecoveryOffer} and {@link Takeover} decide when. This class has the files, and makes
+ * the new cluster.
  *
  * <p>Belongs to one thread.
  */
@@ -47,6 +48,9 @@ final class QuorumRecovery {
 
   private static final Duration ORDER_AGE_MAX = Duration.ofMinutes(1);
 
+  /** Time in which a person can read the code and use it, before the archive is tried again. */
+  private static final Duration FAILURE_PAUSE = Duration.ofMinutes(5);
+
   private final NodeOptions options;
   private final Path directory;
   // Its time of modification says until when the instance has seen no leader.
@@ -56,6 +60,10 @@ final class QuorumRecovery {
   private final String addresses;
   // Has the id of the member whose data the next start recovers. The start after that deletes it.
   private final Path orderFile;
+  // Exists if the order is to recover from the archive instead.
+  private final Path archiveFile;
+  // Has the reason why the last such recovery has failed.
+  private final Path failureFile;
   // The code in the file; null if that is not known.
   private @Nullable String kept;
 
@@ -66,6 +74,8 @@ final class QuorumRecovery {
     doubtFile = directory.resolve("recovery-doubt");
     addresses = String.join(",", settings.addresses());
     orderFile = directory.resolve("recovery-order");
+    archiveFile = directory.resolve("recovery-from-archive");
+    failureFile = directory.resolve("recovery-failure");
   }
 
   /** Tells an offer the code that the instance had before a stop or a pause. */
@@ -103,8 +113,16 @@ final class QuorumRecovery {
     if (!"".equals(kept) && Files.deleteIfExists(codeFile)) {
       DurableFiles.syncDirectory(directory);
       Files.deleteIfExists(doubtFile);
+      Files.deleteIfExists(failureFile);
     }
     kept = "";
+  }
+
+  /** Throws the reason of a recovery from the archive that has just failed. */
+  void requireNoRecentFailure() throws IOException {
+    if (Files.exists(failureFile) && age(failureFile).abs().compareTo(FAILURE_PAUSE) < 0) {
+      throw new IOException(SealedFile.readText(failureFile));
+    }
   }
 
   private static Duration age(Path file) throws IOException {
@@ -112,7 +130,11 @@ final class QuorumRecovery {
   }
 
   /** Makes the next start recover. */
-  void order(long member) throws IOException {
+  void order(long member, boolean fromArchive) throws IOException {
+    Files.deleteIfExists(archiveFile);
+    if (fromArchive) {
+      SealedFile.writeText(archiveFile, "");
+    }
     SealedFile.writeText(orderFile, MemberIds.hex(member));
     Files.setLastModifiedTime(orderFile, FileTime.from(Instant.now()));
   }
@@ -121,20 +143,44 @@ final class QuorumRecovery {
    * Sets the member's data aside, and makes the founder of a new cluster from them.
    *
    * @param needed false to drop the order, because there is a cluster again
+   * @return true if the directory is that of the founder now
    */
-  void runIfOrdered(boolean needed) throws IOException, StartException {
+  boolean runIfOrdered(boolean needed, @Nullable ArchiveRecovery archive)
+      throws IOException, StartException {
+    boolean fromArchive = Files.deleteIfExists(archiveFile);
     if (!needed || !isOrdered()) {
       Files.deleteIfExists(orderFile);
-      return;
+      return false;
     }
     DataDirectory.Identity lost = DataDirectory.owner(directory).orElseThrow();
     SetAside.move(directory, lost.memberId());
+    if (fromArchive && archive != null) {
+      return restoreOrUndo(archive, lost.clusterId());
+    }
     Path former = SetAside.folder(directory, lost.memberId());
     Optional<Copies.Copy> better =
         Copies.hasCaughtUp(former)
             ? Optional.empty()
             : new Copies(options).bestAside(lost.clusterId());
     restore(better.map(Copies.Copy::folder).orElse(former), lost.clusterId());
+    return true;
+  }
+
+  /** After a failure the member runs as before, so that its voters or a person can still help. */
+  private boolean restoreOrUndo(ArchiveRecovery archive, long lostCluster)
+      throws IOException, StartException {
+    try {
+      archive.replace(lostCluster);
+      return true;
+    } catch (IOException | StartException e) {
+      LogLine.warn(LOG)
+          .addKeyValue("name", options.member().name())
+          .addKeyValue("because", e.getMessage())
+          .log("the archive cannot be restored, so this instance keeps its data and waits");
+      undoIfInterrupted();
+      SealedFile.writeText(failureFile, String.valueOf(e.getMessage()));
+      return false;
+    }
   }
 
   private boolean isOrdered() throws IOException {

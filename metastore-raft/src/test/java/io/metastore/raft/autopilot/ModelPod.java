@@ -32,12 +32,19 @@ final class ModelPod {
   long listedFrom;
   // True for a release that crashes soon after it is ready.
   boolean crashes;
+  // False for release 0.7.0.
+  boolean takesOver = true;
+  // Such pods reach only each other, and DNS hides each side from the other.
+  boolean cutOff;
 
   // The disk.
   @Nullable ModelCluster cluster;
   long member;
   long index;
   String restored = "";
+  private boolean caughtUp;
+  private boolean noted;
+  private List<Long> voters = List.of();
   private String keptCode = "";
   private long codeIssued;
   private long codeKept;
@@ -45,6 +52,7 @@ final class ModelPod {
   // The process.
   Assessment assessment;
   boolean ready;
+  private boolean crashed;
   private Founding founding;
   private Phase phase = Phase.DOWN;
   private String orderedCode = "";
@@ -80,6 +88,7 @@ final class ModelPod {
     return runs()
         && cluster != null
         && cluster.leader != null
+        && cluster.leader.cutOff == cutOff
         && cluster.members.containsKey(member);
   }
 
@@ -105,11 +114,25 @@ final class ModelPod {
     pausedUntil = 0;
   }
 
+  /** Ends the process before it can complete the archive. */
+  void crash(int seconds) {
+    crashed = true;
+    kill(seconds);
+  }
+
+  boolean reachesArchive() {
+    return !crashed && !(cutOff && site.cutsArchive);
+  }
+
   /** Lets the process hand over its vote. */
   void stop(Runnable afterwards) {
     stopsAt = site.now + AutoCluster.HANDOVER_MAX.toSeconds() * ModelSite.SECOND;
     afterStop = afterwards;
     ready = false;
+  }
+
+  boolean stops() {
+    return stopsAt != NEVER;
   }
 
   void delete() {
@@ -118,15 +141,25 @@ final class ModelPod {
     site.stale.put(address, site.within(30));
   }
 
-  /** A voter is always current. A learner needs some seconds for that. */
+  /**
+   * A voter is always current. A learner needs some seconds for that. With an archive, a follower
+   * may lack the last write.
+   */
   void replicate(ModelCluster leading) {
     if (fitFrom == NEVER) {
-      fitFrom = site.within(4);
+      fitFrom = site.within(site.losesNothing ? site.any(List.of(4, 4, 30)) : 4);
     }
     if (leading.isVoter(this) || site.now >= fitFrom) {
-      index = leading.index;
+      boolean lags = site.archive != null && !equals(leading.leader) && site.random.nextBoolean();
+      index = leading.index - (lags ? 1 : 0);
+      caughtUp = true;
     }
+    learnVoters(leading);
     withdrawCode();
+  }
+
+  void learnVoters(ModelCluster leading) {
+    voters = leading.members.keySet().stream().filter(leading.members::get).toList();
   }
 
   void tick() {
@@ -138,6 +171,7 @@ final class ModelPod {
           || site.now > stopsAt
           || verdict(MemberPolicy::allStop)
           || Objects.requireNonNull(cluster).excuses(this)) {
+        announceStop();
         afterStop.run();
       }
     } else if (phase == Phase.RUNNING) {
@@ -153,12 +187,34 @@ final class ModelPod {
     }
   }
 
+  private void announceStop() {
+    if (site.archive != null
+        && cluster != null
+        && takesOver
+        && runs()
+        && reachesArchive()
+        && cluster.members.containsKey(member)) {
+      site.archive.notes(cluster).add(new StopNote(member, state().getLast(), voters));
+      noted = true;
+    }
+  }
+
+  /** Returns false if the member must not run yet. */
+  private boolean withdrawNote() {
+    if (noted && site.archive != null && cluster != null && reachesArchive()) {
+      site.archive.notes(cluster).removeIf(note -> note.member() == member);
+      noted = site.archive.claimed.contains(cluster.id);
+    }
+    return !noted;
+  }
+
   private boolean verdict(Predicate<MemberPolicy> question) {
     return cluster != null && cluster.policy != null && question.test(cluster.policy);
   }
 
   private void start() {
     phase = Phase.ENTERING;
+    crashed = false;
     started = site.now;
     orderedCode = site.code;
     InstanceState.Builder self = identity().setKnowsCluster(member != 0 || !restored.isEmpty());
@@ -171,9 +227,31 @@ final class ModelPod {
 
   private void enter() {
     Duration waited = ModelSite.TICK.multipliedBy(site.now - started);
-    StartPolicy policy = founding.conclude(site.survey(this, founding.state().build()), waited);
-    switch (policy.decide().action()) {
-      case RESUME -> open();
+    ModelArchive archive = site.archive;
+    boolean restores = archive != null && archive.cluster != null && index == 0;
+    Survey found = site.survey(this, founding.state().build());
+    StartPolicy policy = founding.conclude(found, waited, /* mayClaim= */ !restores);
+    StartPolicy.Action action = policy.decide().action();
+    if (member != 0 && policy.isStranded()) {
+      cluster = null;
+      member = 0;
+      start();
+      return;
+    }
+    boolean begins = action == StartPolicy.Action.CLAIM || action == StartPolicy.Action.RESTORE;
+    if (begins && archive != null && restores && archive.canBeRestored()) {
+      index = archive.index;
+      restored = "archive" + index;
+      site.log("restores: " + this);
+      start();
+      return;
+    }
+    switch (action) {
+      case RESUME -> {
+        if (withdrawNote()) {
+          open();
+        }
+      }
       case FOUND -> {
         site.require(
             site.pods(pod -> pod.index > index).isEmpty(), "a cluster is founded beside data");
@@ -191,13 +269,16 @@ final class ModelPod {
 
   private void open() {
     phase = Phase.OPENING;
+    noted = false;
     due = site.within(3);
   }
 
   private ModelCluster found() {
     member = site.nextId();
+    caughtUp = true;
     ModelCluster founded = new ModelCluster(site, member, index);
     cluster = founded;
+    voters = List.of(member);
     site.log("founds: " + this);
     open();
     return founded;
@@ -207,6 +288,7 @@ final class ModelPod {
     // Other data are set aside, and rank below each copy of this cluster's.
     index = joined.equals(cluster) ? index : Math.min(index, 1);
     cluster = joined;
+    caughtUp = false;
     member = site.nextId();
     joined.members.put(member, false);
     joined.uncalled.add(member);
@@ -242,7 +324,40 @@ final class ModelPod {
       }
       if (RecoveryOffer.isOrdered(self, Stream.concat(Stream.of(self), found.states()).toList())) {
         recover(Objects.requireNonNull(cluster));
+      } else if (takesOver
+          && reachesArchive()
+          && site.archive != null
+          && site.archive.canBeRestored()) {
+        takeOverIfDue(Objects.requireNonNull(cluster), site.archive, found);
       }
+    }
+  }
+
+  private void takeOverIfDue(ModelCluster lost, ModelArchive archive, Survey found) {
+    Takeover takeover =
+        new Takeover(state().build(), voters, this::knowsAsRemoved, site.settings, found);
+    ModelCluster last = Objects.requireNonNull(archive.cluster);
+    ModelCluster ended = last.id > lost.id ? last : lost;
+    Takeover.Evidence evidence =
+        new Takeover.Evidence(
+            ended.id,
+            ended.equals(last) ? archive.index : 0,
+            archive.notes(ended),
+            archive.claimed.contains(ended.id));
+    Optional<Takeover.Source> source =
+        takeover.isDue() ? takeover.source(evidence, index, caughtUp) : Optional.empty();
+    if (source.isEmpty()) {
+      return;
+    }
+    boolean fromArchive = source.get() == Takeover.Source.ARCHIVE;
+    index = fromArchive ? archive.index : index;
+    site.require(index >= site.acknowledged, "a takeover loses an acknowledged write");
+    archive.claimed.add(ended.id);
+    ended.takenOver = true;
+    Set<Long> replaced = replace(lost);
+    if (fromArchive) {
+      replaced.addAll(last.removed);
+      replaced.add(last.id);
     }
   }
 
@@ -258,12 +373,17 @@ final class ModelPod {
         codeIssued < lost.ledUntil
             ? "the code of an earlier outage drops writes"
             : "a recovery passes over later data");
+    replace(lost);
+  }
+
+  private Set<Long> replace(ModelCluster lost) {
     kill(0);
     withdrawCode();
     restored = "";
     Set<Long> replaced = found().removed;
     replaced.addAll(lost.removed);
     replaced.add(lost.id);
+    return replaced;
   }
 
   private InstanceState.Builder identity() {
@@ -272,6 +392,7 @@ final class ModelPod {
         .setAddress(address)
         .setCluster(cluster == null ? 0 : cluster.id)
         .setMember(member)
+        .setNewcomer(site.archive != null && index == 0 && !caughtUp)
         .setRestored(restored);
   }
 
@@ -298,7 +419,12 @@ final class ModelPod {
       cluster.reports.put(asker.getMember(), asker);
     }
     long id = asker.getCluster() == cluster.id ? asker.getMember() : asker.getCluster();
-    return Optional.of(state().setRemoved(cluster.removed.contains(id)).build());
+    return Optional.of(state().setRemoved(knowsAsRemoved(id)).build());
+  }
+
+  /** The list of removed ids is a part of the store, which a new member lacks. */
+  private boolean knowsAsRemoved(long id) {
+    return cluster != null && cluster.removed.contains(id) && (caughtUp || site.archive == null);
   }
 
   @Override

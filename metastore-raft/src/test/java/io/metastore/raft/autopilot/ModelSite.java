@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The pods of an {@link Orchestrator}, with their DNS and their clock. Times are in ticks. */
 final class ModelSite {
@@ -26,6 +27,13 @@ final class ModelSite {
   // The recovery code in the settings, which a pod reads at its start.
   String code = "";
   long now;
+  // Null if the pods have no automatic restore.
+  @Nullable ModelArchive archive;
+  // True if each new cluster must have all acknowledged writes.
+  boolean losesNothing;
+  long acknowledged;
+  // True if the pods that are cut off have lost the archive too.
+  boolean cutsArchive;
   private final long seed;
   private final List<String> events = new ArrayList<>();
   private long ids;
@@ -61,6 +69,10 @@ final class ModelSite {
     return clusters.stream().filter(cluster -> cluster.leader != null).toList();
   }
 
+  boolean allAreReady() {
+    return !pods.isEmpty() && pods.stream().allMatch(pod -> pod.ready && pod.hasLeader());
+  }
+
   /** Lets time pass. Returns false if the condition is still not met then. */
   boolean await(int seconds, BooleanSupplier condition) {
     for (int left = seconds * SECOND; left > 0 && !condition.getAsBoolean(); left--) {
@@ -80,7 +92,8 @@ final class ModelSite {
 
   Survey survey(ModelPod asker, InstanceState question) {
     Survey found = new Survey(new TreeMap<>(), new TreeMap<>(), new ArrayList<>(stale.keySet()));
-    for (ModelPod pod : pods(one -> !one.equals(asker) && one.listedFrom <= now)) {
+    for (ModelPod pod :
+        pods(one -> !one.equals(asker) && one.listedFrom <= now && one.cutOff == asker.cutOff)) {
       pod.answer(question)
           .ifPresentOrElse(
               answer -> found.answers().put(pod.address, answer),

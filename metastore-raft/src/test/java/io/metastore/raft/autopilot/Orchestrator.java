@@ -24,6 +24,8 @@ import java.util.stream.Stream;
  *       the zones.
  *   <li>With kept disks and {@code min-voters}, the cluster is as safe and as available as a fixed
  *       list. It also gets through rollouts.
+ *   <li>After {@link OrderlyStops} alone, new instances serve the data without a person.
+ *   <li>No takeover loses a write or makes a second cluster, also during {@link Outages}.
  * </ul>
  *
  * <p>The model assumes that:
@@ -31,7 +33,7 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>Raft works as in {@link ModelCluster}, and disks as in {@link ModelPod}. The explorer and
  *       {@code InstanceDataIT} test the real ones.
- *   <li>The network has no partition, a survey takes no time, and a killed pod refuses connections.
+ *   <li>Only outages have partitions, a survey takes no time, and a killed pod refuses connections.
  *   <li>DNS may list a deleted pod for 30 s. It may lack a new pod for 5 s, but no restored one. It
  *       lists a stopped pod, except in the second outage of a forgotten code.
  *   <li>The team orders a recovery only when most voters are deleted. It may set a code that comes
@@ -70,7 +72,7 @@ public final class Orchestrator {
       if (site.pods.isEmpty() || random.nextBoolean()) {
         settle();
         boolean harmless = step(/* settled= */ true);
-        site.require(!harmless || site.await(90, this::allAreReady), "the cluster is stranded");
+        site.require(!harmless || site.await(90, site::allAreReady), "the cluster is stranded");
       } else {
         site.pass(random.nextInt(20));
         if (!site.pods.isEmpty()) {
@@ -108,9 +110,9 @@ public final class Orchestrator {
       site.require(spares > 0 || list.equals(cluster.members), "a voter has lost its id");
     }
     site.pass(90);
-    site.require(site.await(90, this::allAreReady), "the cluster is stranded");
+    site.require(site.await(90, site::allAreReady), "the cluster is stranded");
     roll(1 + random.nextInt(3), pod -> pod.stop(pod::delete), 0);
-    site.require(site.await(90, this::allAreReady), "a rollout strands the cluster");
+    site.require(site.await(90, site::allAreReady), "a rollout strands the cluster");
   }
 
   private void disturb(ModelPod pod) {
@@ -243,21 +245,17 @@ public final class Orchestrator {
     add(random.nextInt(4));
   }
 
-  private boolean allAreReady() {
-    return !site.pods.isEmpty() && site.pods.stream().allMatch(pod -> pod.ready && pod.hasLeader());
-  }
-
   /** Does what the logs advise, and checks the end. */
   private void settle() {
-    for (int attempt = 0; attempt < 3 && !site.await(150, this::allAreReady); attempt++) {
+    for (int attempt = 0; attempt < 3 && !site.await(150, site::allAreReady); attempt++) {
       help();
     }
     site.pass(75);
-    if (!allAreReady()) {
+    if (!site.allAreReady()) {
       help();
       site.pass(150);
     }
-    site.require(allAreReady(), "the advice in the log does not help");
+    site.require(site.allAreReady(), "the advice in the log does not help");
     ModelCluster cluster = site.led().getFirst();
     List<ModelPod> voters = site.pods(cluster::isVoter);
     int wanted = Math.min(site.pods.size(), site.settings.voters());

@@ -15,6 +15,7 @@ import io.metastore.raft.directory.SetAside;
 import io.metastore.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -171,6 +172,24 @@ final class TakeoverIT {
 
     assertEquals(cluster, all.node("a").consensus().clusterId());
     assertAllHave("late");
+  }
+
+  @Test
+  void allVotersReturnWithoutTheArchiveAndWithdrawTheirNotesLater() throws Exception {
+    found(3);
+    put("a", "kept");
+    all.stop(List.of("a", "b", "c"));
+    Path stops = archive.resolve("stops");
+    Path away = Files.move(stops, temp.resolve("away"));
+    assertNotEquals(0, away.toFile().list().length);
+    // Nothing below a file can be listed or deleted.
+    Files.createFile(stops);
+
+    all.start("a", "b", "c");
+    assertAllHave("kept");
+
+    Files.move(away, stops, StandardCopyOption.REPLACE_EXISTING);
+    Await.until("the end of the notes", () -> stops.toFile().list().length == 0);
   }
 
   private Set<Long> ids(List<String> names) {

@@ -60,6 +60,8 @@ public final class Entrance {
   private final long newId = new SecureRandom().nextLong() | 1;
   // Addresses of the instances that have answered the last survey, or have asked since.
   private final Set<String> met = ConcurrentHashMap.newKeySet();
+  // The latest survey.
+  private Survey surveyed = new Survey(Map.of(), Map.of(), List.of());
 
   /**
    * Creates the entrance.
@@ -85,20 +87,36 @@ public final class Entrance {
     long began = System.nanoTime();
     while (true) {
       DataDirectory.Identity place = place();
-      try {
-        if (archive != null) {
-          archive.stops().withdraw(place.clusterId(), place.memberId());
-        }
+      Optional<String> obstacle = archive == null ? Optional.empty() : withdrawNote(archive, place);
+      if (obstacle.isEmpty()) {
         return place;
-      } catch (IOException e) {
-        String obstacle =
-            "it must withdraw the note of its stop from the archive: " + FileErrors.describe(e);
-        if (System.nanoTime() - began > settings.startTimeout().toNanos()) {
-          throw StartException.unavailable("instance " + place.name() + " cannot run: " + obstacle);
-        }
-        log.report(obstacle, new Survey(Map.of(), Map.of(), List.of()));
-        TaskScope.pause(WITHDRAWAL_PAUSE.toNanos());
       }
+      if (System.nanoTime() - began > settings.startTimeout().toNanos()) {
+        throw StartException.unavailable(
+            "instance " + place.name() + " cannot run: " + obstacle.get());
+      }
+      log.report(obstacle.get(), surveyed);
+      TaskScope.pause(WITHDRAWAL_PAUSE.toNanos());
+    }
+  }
+
+  /** Returns why a member that has noted its last stop must not run yet; empty if it may. */
+  private Optional<String> withdrawNote(ArchiveRecovery archive, DataDirectory.Identity place) {
+    try {
+      return archive
+          .stops()
+          .withdraw(place.clusterId(), place.memberId())
+          .map(
+              claim ->
+                  "another instance has replaced its cluster. If no instance of the new cluster is left, delete "
+                      + claim);
+    } catch (IOException e) {
+      // The member deletes its note later. Only behind a partition could it miss a takeover.
+      return surveyed.unclear().isEmpty() || surveyed.any(InstanceState::getHasLeader)
+          ? Optional.empty()
+          : Optional.of(
+              "it reaches neither all instances nor the archive, so its cluster may have been replaced: "
+                  + FileErrors.describe(e));
     }
   }
 
@@ -187,6 +205,7 @@ public final class Entrance {
     Survey found = Survey.take(settings, stranger, hints, founding.state().build());
     hints.stream().filter(hint -> !found.answers().containsKey(hint)).forEach(met::remove);
     met.addAll(found.answers().keySet());
+    surveyed = found;
     return found;
   }
 

@@ -48,7 +48,8 @@ final class Lookout {
   private final AtomicBoolean paused = new AtomicBoolean();
   // True if an instance of another cluster has asked since the last survey.
   private volatile boolean rivalAsked;
-  // These three belong to the task that looks.
+  // These four belong to the task that looks.
+  private long tidyDueNanos = System.nanoTime();
   private long surveyedNanos;
   private long surveyedAsLeaderOf;
   private boolean hadLeader;
@@ -178,9 +179,8 @@ final class Lookout {
     askers.clear();
     paused.set(false);
     recovery.forgetCode();
-    if (archive != null) {
-      // A claim may have been written, although the attempt failed.
-      archive.stops().dropClaim();
+    if (archive != null && System.nanoTime() - tidyDueNanos >= 0 && !archive.stops().tidy()) {
+      tidyDueNanos = System.nanoTime() + settings.replaceAfter().toNanos();
     }
   }
 
@@ -229,7 +229,7 @@ final class Lookout {
         && !own.hasLeader()) {
       return source;
     }
-    archive.stops().dropClaim();
+    boolean unused = archive.stops().tidy();
     return Optional.empty();
   }
 

@@ -6,14 +6,24 @@ import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.backup.BackupTarget;
 import io.metastore.backup.location.Location;
 import io.metastore.core.message.LastEntry;
+import io.metastore.core.task.TaskScope;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.ratis.file.SealedFile;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,33 +38,58 @@ import java.util.stream.Stream;
 final class StopNotes {
   private static final String NOTE = ".stopped";
   private static final String CLAIM = ".takeover";
+  private static final String TRIAL = ".trial";
+
+  private static final Duration STOP_MAX = Duration.ofSeconds(2);
+  private static final Duration START_MAX = Duration.ofSeconds(5);
+  private static final Duration CLAIM_MAX = Duration.ofMinutes(1);
 
   private final Location folder;
   // Has the name of the file that this instance may have in the folder.
   private final Path reminder;
+  private final ReentrantLock changing = new ReentrantLock();
+  // Guarded by changing.
+  private boolean stopped;
 
   StopNotes(Path directory, BackupPlan archive) {
     folder = Location.of(archive.target()).resolve("stops");
     reminder = directory.resolve("recovery-note");
   }
 
-  synchronized void announce(long cluster, StopNote note) throws IOException {
+  /** Leaves the note of an orderly stop, unless the archive would not let it be withdrawn. */
+  void announce(long cluster, StopNote note) throws IOException {
     String text =
         Stream.concat(
                 Stream.of(note.end().getTerm(), note.end().getIndex()), note.voters().stream())
             .map(Long::toHexString)
             .collect(Collectors.joining(" ", "", "\n"));
-    write(name(cluster, note.member(), NOTE), text);
+    within(
+        STOP_MAX,
+        () -> {
+          stopped = true;
+          deleteOwnFile();
+          Location trial = folder.resolve(name(cluster, note.member(), TRIAL));
+          try (BackupTarget.Upload upload = trial.write()) {
+            upload.complete();
+          }
+          trial.delete();
+          write(name(cluster, note.member(), NOTE), text);
+          return true;
+        });
   }
 
   /** Keeps the stopped members from running again. Returns false if the notes have changed. */
-  synchronized boolean claim(long cluster, long member, List<StopNote> notes) throws IOException {
-    write(name(cluster, member, CLAIM), "\n");
-    return of(cluster).equals(notes);
+  boolean claim(long cluster, long member, List<StopNote> notes) throws IOException {
+    return within(
+        CLAIM_MAX,
+        () -> {
+          deleteOwnFile();
+          write(name(cluster, member, CLAIM), "\n");
+          return of(cluster).equals(notes);
+        });
   }
 
   private void write(String name, String text) throws IOException {
-    dropClaim();
     try (BackupTarget.Upload upload = folder.resolve(name).write()) {
       upload.write(text.getBytes(UTF_8));
       SealedFile.writeText(reminder, name);
@@ -62,38 +97,81 @@ final class StopNotes {
     }
   }
 
-  /** Deletes the claim of this instance, if it has one. */
-  synchronized void dropClaim() throws IOException {
-    if (Files.exists(reminder) && SealedFile.readText(reminder).endsWith(CLAIM)) {
-      folder.resolve(SealedFile.readText(reminder)).delete();
-      Files.delete(reminder);
+  /**
+   * Deletes what a running member has left in the folder: a claim that it has given up, or a note
+   * that its start could not withdraw. Returns false if that must be tried again.
+   */
+  boolean tidy() {
+    try {
+      return !Files.exists(reminder) || within(START_MAX, () -> stopped || deleteOwnFile());
+    } catch (IOException e) {
+      return false;
     }
+  }
+
+  private boolean deleteOwnFile() throws IOException {
+    if (Files.exists(reminder)) {
+      folder.resolve(SealedFile.readText(reminder)).delete();
+    }
+    return Files.deleteIfExists(reminder);
   }
 
   /**
    * Prepares the run of a member. Touches the archive only if the instance has left a file there.
    *
-   * @throws IOException if the member must not run yet
+   * @return the claim of another member, because of which this one must not run; empty if none
+   * @throws IOException if the archive cannot be used
    */
-  synchronized void withdraw(long cluster, long member) throws IOException {
+  Optional<Location> withdraw(long cluster, long member) throws IOException {
     if (!Files.exists(reminder)) {
-      return;
+      return Optional.empty();
     }
     String own = SealedFile.readText(reminder);
-    if (own.equals(name(cluster, member, NOTE))) {
-      folder.resolve(own).delete();
-      List<Location> claims = files(cluster, CLAIM);
-      if (!claims.isEmpty()) {
-        throw new IOException(
-            "another instance has replaced its cluster. If no instance of the new cluster is left, delete "
-                + claims.getFirst());
-      }
-    } else if (own.endsWith("-" + MemberIds.hex(member) + CLAIM)
-        || (own.startsWith(prefix(cluster)) && own.endsWith(CLAIM))) {
-      // The takeover was dropped or undone. The claim of one that has succeeded stays.
-      folder.resolve(own).delete();
+    boolean noted = own.equals(name(cluster, member, NOTE));
+    // The takeover was dropped or undone. The claim of one that has succeeded stays.
+    boolean dropped =
+        own.endsWith("-" + MemberIds.hex(member) + CLAIM)
+            || (own.startsWith(prefix(cluster)) && own.endsWith(CLAIM));
+    Optional<Location> claim =
+        within(
+            START_MAX,
+            () -> {
+              if (noted || dropped) {
+                folder.resolve(own).delete();
+              }
+              return noted ? files(cluster, CLAIM).stream().findFirst() : Optional.empty();
+            });
+    if (claim.isEmpty()) {
+      Files.delete(reminder);
     }
-    Files.delete(reminder);
+    return claim;
+  }
+
+  /**
+   * Changes the folder, one change at a time. A silent archive delays no start or stop for long.
+   */
+  private <T> T within(Duration limit, Callable<T> change) throws IOException {
+    FutureTask<T> result = new FutureTask<>(change);
+    try (TaskScope scope = TaskScope.openIndependent("stop-notes")) {
+      scope.forkPlatform(
+          "change",
+          () -> {
+            changing.lockInterruptibly();
+            try {
+              result.run();
+            } finally {
+              changing.unlock();
+            }
+          });
+      return result.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+    } catch (TimeoutException e) {
+      throw new IOException(folder + " does not answer", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the change of " + folder + " was interrupted");
+    }
   }
 
   /** Returns true if another member has begun to replace a cluster. */

@@ -26,7 +26,6 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -128,7 +127,7 @@ final class ArchiveRecovery {
       throw new IOException(last.reason());
     }
     try {
-      restore(found.get(), bump(choice, end), OptionalLong.empty());
+      restore(found.get(), bump(choice, end), /* lostCluster= */ null);
     } catch (BackupException | StartException e) {
       // Damage stays, but a disk or a network may recover.
       long pause = last == null ? RETRY.toNanos() : 3 * last.pauseNanos();
@@ -167,7 +166,7 @@ final class ArchiveRecovery {
   void replace(long lostCluster) throws IOException, StartException {
     ArchiveChoice choice = ArchiveChoice.in(archive);
     Choice.Chosen end = silentEnd(choice);
-    restore(end, bump(choice, end.chosen()), OptionalLong.of(lostCluster));
+    restore(end, bump(choice, end.chosen()), lostCluster);
   }
 
   private Choice.Chosen silentEnd(ArchiveChoice choice) throws IOException {
@@ -194,7 +193,7 @@ final class ArchiveRecovery {
     return highest - end.revision() + QuorumRecovery.REVISION_BUMP;
   }
 
-  private void restore(Choice.Chosen choice, long bump, OptionalLong lostCluster)
+  private void restore(Choice.Chosen choice, long bump, @Nullable Long lostCluster)
       throws IOException, StartException {
     SeriesSummary end = choice.chosen();
     // A random token gives the member and the cluster new ids.
@@ -205,7 +204,7 @@ final class ArchiveRecovery {
         .addKeyValue("series", end.series().folder())
         .addKeyValue("chosen", end.text())
         .log(
-            lostCluster.isEmpty()
+            lostCluster == null
                 ? "no instance has data, so this one restores the archive"
                 : "no instance has later data, so this one restores the archive");
     MemberRestore.Restored restored =

@@ -39,9 +39,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Restore of one member of a new cluster from a backup.
@@ -182,16 +182,16 @@ public record MemberRestore(
   /**
    * Restores the end of a series for a recovery, which never raises the cluster version.
    *
-   * @param lostCluster as for {@link #runAsSuccessor}; empty if no member of a cluster is left
+   * @param lostCluster as for {@link #runAsSuccessor}; null if no member of a cluster is left
    */
-  public Restored recover(ArchiveSeries series, long bump, OptionalLong lostCluster)
+  public Restored recover(ArchiveSeries series, long bump, @Nullable Long lostCluster)
       throws StartException, BackupException {
     return replay(
         series,
         RestorePoint.NEWEST,
         backup ->
-            lostCluster.isPresent()
-                ? successorHeader(backup, bump, lostCluster.getAsLong())
+            lostCluster != null
+                ? successorHeader(backup, bump, lostCluster)
                 : header(backup, bump, backup.getVersion()));
   }
 

@@ -153,6 +153,7 @@ final class StopNotes {
   private <T> T within(Duration limit, Callable<T> change) throws IOException {
     FutureTask<T> result = new FutureTask<>(change);
     try (TaskScope scope = TaskScope.openIndependent("stop-notes")) {
+      // A platform thread: a call to a silent file system blocks in the kernel.
       scope.forkPlatform(
           "change",
           () -> {

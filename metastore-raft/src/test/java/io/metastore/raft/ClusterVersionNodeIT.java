@@ -97,9 +97,9 @@ class ClusterVersionNodeIT {
           () ->
               upgrades
                   .finalizeUpgrade(TIMEOUT)
-                  .handle((after, failure) -> failure == null && after.getVersion() == 6)
+                  .handle((after, failure) -> failure == null && after.getVersion() == 7)
                   .join());
-      assertEquals(6, Nodes.read(() -> third.upgrades().status(TIMEOUT)).getVersion());
+      assertEquals(7, Nodes.read(() -> third.upgrades().status(TIMEOUT)).getVersion());
     }
   }
 
@@ -114,8 +114,8 @@ class ClusterVersionNodeIT {
       StartException refusal = assertThrows(StartException.class, () -> cluster.startReplica("r"));
       assertTrue(refusal.toString().contains("metastore upgrade finalize"), refusal::toString);
 
-      assertEquals(6, get(voter.upgrades().finalizeUpgrade(TIMEOUT)).getVersion());
-      assertEquals(6, cluster.startReplica("r").upgrades().version());
+      assertEquals(7, get(voter.upgrades().finalizeUpgrade(TIMEOUT)).getVersion());
+      assertEquals(7, cluster.startReplica("r").upgrades().version());
       TestCluster.until(
           "a replica that answers counts",
           () -> voter.upgrades().status(TIMEOUT).join().getMembersCount() == 2);

@@ -41,6 +41,9 @@ final class FrozenDiskIT {
     List<String> names = IntStream.rangeClosed(1, voters).mapToObj(i -> "n" + i).toList();
     processes = ServerProcesses.plan(folder, names);
     disk = LoopDisk.create(processes.folder(FROZEN), "ext4");
+    for (Path release : releases.values()) {
+      found(release, List.of("n2", "n3"));
+    }
     for (String name : names) {
       clients.put(name, MemberClient.of(processes.clientPort(name)));
       Path release = releases.get(name);
@@ -65,6 +68,18 @@ final class FrozenDiskIT {
           return leads(FROZEN);
         });
     Await.until("a write", () -> writes("n2", "before"));
+  }
+
+  /** Members of this build would found a cluster with a version that the release lacks. */
+  private void found(Path release, List<String> names) throws Exception {
+    for (String name : names) {
+      processes.launch(
+          name, (home, port, all) -> ServerProcess.launchRelease(release, home, port, all));
+    }
+    names.forEach(processes::awaitReady);
+    for (String name : names) {
+      processes.stop(name);
+    }
   }
 
   @AfterEach

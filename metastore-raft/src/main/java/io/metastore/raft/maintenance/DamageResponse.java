@@ -4,7 +4,6 @@ import io.metastore.api.storage.StorageException;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberReport;
-import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.protocol.logging.LogLine;
@@ -19,7 +18,9 @@ import io.metastore.raft.snapshot.StoreReplacement;
 import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -160,17 +161,17 @@ public final class DamageResponse {
   }
 
   private void handOver() throws InterruptedException {
+    Set<Long> intact = new HashSet<>();
     for (long id : handover.successors()) {
       if (isIntact(id)) {
-        try {
-          MoveLeaderRequest move = MoveLeaderRequest.newBuilder().setTargetID(id).build();
-          member.membership().facade().moveLeader(move, ANSWER_MAX).get();
-          return;
-        } catch (ExecutionException e) {
-          LOG.debug("leadership not moved, trying again", e);
-        }
+        intact.add(id);
       }
     }
+    // Unlike a client's move, this does not read the table of members, which may be the damaged
+    // one.
+    member
+        .membership()
+        .transferLeadership(ANSWER_MAX, intact::contains, "this member's store is damaged");
   }
 
   private boolean isIntact(long other) throws InterruptedException {

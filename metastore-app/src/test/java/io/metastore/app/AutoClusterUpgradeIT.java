@@ -1,6 +1,7 @@
 package io.metastore.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.ClusterMember;
@@ -37,6 +38,7 @@ final class AutoClusterUpgradeIT {
   private static final int VOTERS = 3;
 
   private final List<String> addresses = new ArrayList<>();
+  private final List<String> flags = new ArrayList<>();
   private final Queue<Path> emptyDisks = new ArrayDeque<>();
   private final List<Pod> pods = new ArrayList<>();
   private final AtomicInteger keys = new AtomicInteger();
@@ -54,11 +56,7 @@ final class AutoClusterUpgradeIT {
   @Test
   void clusterRollsForwardAndBackByNewPodsAndInPlace() throws Exception {
     Path previous = Releases.require(Releases.PREVIOUS);
-    for (int i = 0; i < 3 * VOTERS; i++) {
-      Path disk = Files.createDirectory(temp.resolve("pod" + i));
-      emptyDisks.add(disk);
-      addresses.add("127.0.0.1:" + ServerProcess.peerPort(disk));
-    }
+    makeDisks(3 * VOTERS);
     try {
       for (int i = 0; i < VOTERS; i++) {
         pods.add(new Pod(previous, emptyDisks.remove()));
@@ -74,6 +72,33 @@ final class AutoClusterUpgradeIT {
         System.out.println(pod.disk + ":\n" + pod.server.errors());
       }
       throw e;
+    }
+  }
+
+  @Test
+  void aPodThatCanStillBeRolledBackLeavesNoNoteOfItsStop() throws Exception {
+    Path previous = Releases.require(Releases.PREVIOUS);
+    Path archive = Files.createDirectory(temp.resolve("archive"));
+    flags.addAll(List.of("--archive-dir=" + archive, "--archive-restore"));
+    makeDisks(VOTERS);
+    for (int i = 0; i < VOTERS; i++) {
+      pods.add(new Pod(previous, emptyDisks.remove()));
+    }
+    check();
+    restartInPlace(Command.home());
+
+    for (Pod pod : pods) {
+      pod.terminate();
+    }
+
+    assertFalse(Files.exists(archive.resolve("stops")));
+  }
+
+  private void makeDisks(int count) throws IOException {
+    for (int i = 0; i < count; i++) {
+      Path disk = Files.createDirectory(temp.resolve("pod" + i));
+      emptyDisks.add(disk);
+      addresses.add("127.0.0.1:" + ServerProcess.peerPort(disk));
     }
   }
 
@@ -132,14 +157,12 @@ final class AutoClusterUpgradeIT {
     Pod(Path release, Path disk) throws IOException {
       this.disk = disk;
       peerUrl = "http://127.0.0.1:" + ServerProcess.peerPort(disk);
+      List<String> all = new ArrayList<>(flags);
+      all.add("--auto-cluster=" + String.join(",", addresses));
+      all.add("--initial-cluster-token=test");
+      all.add("--initial-advertise-peer-urls=" + peerUrl);
       server =
-          ServerProcess.launchRelease(
-              release,
-              disk,
-              FreePorts.next(),
-              "--auto-cluster=" + String.join(",", addresses),
-              "--initial-cluster-token=test",
-              "--initial-advertise-peer-urls=" + peerUrl);
+          ServerProcess.launchRelease(release, disk, FreePorts.next(), all.toArray(String[]::new));
       client = Metastore.connect(ConnectOptions.to("http://" + server.endpoint()));
       writer = TestThread.start(this::write);
     }

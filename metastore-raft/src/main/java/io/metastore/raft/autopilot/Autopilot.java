@@ -12,6 +12,7 @@ import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.TaskScope;
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.ClusterNote;
 import io.metastore.raft.directory.DataDirectory;
@@ -308,6 +309,10 @@ public final class Autopilot {
   public void announceStop(long written) {
     StopNotes stops = lookout.stops();
     if (stops == null || !isInstance() || removed.isDone()) {
+      return;
+    }
+    // After a rollback, an earlier release would run the member and leave its note in place.
+    if (own.membership().version().getNumber() < ClusterVersion.V7.number()) {
       return;
     }
     ConsensusStatus status = own.status().get();

@@ -229,7 +229,10 @@ final class Lookout {
         && !own.hasLeader()) {
       return source;
     }
-    boolean unused = archive.stops().tidy();
+    // Its own note stays until there is a leader, because it shows that the others may be stale.
+    if (!evidence.hasNoteOf(takeover.self().getMember())) {
+      boolean unused = archive.stops().tidy();
+    }
     return Optional.empty();
   }
 

@@ -43,10 +43,13 @@ final class StopNotes {
   private static final Duration STOP_MAX = Duration.ofSeconds(2);
   private static final Duration START_MAX = Duration.ofSeconds(5);
   private static final Duration CLAIM_MAX = Duration.ofMinutes(1);
+  private static final Duration CANCEL_MAX = Duration.ofSeconds(1);
 
   private final Location folder;
   // Has the name of the file that this instance may have in the folder.
   private final Path reminder;
+  // Has the name of another member's claim, for as long as the last look has shown it.
+  private final Path seenClaim;
   private final ReentrantLock changing = new ReentrantLock();
   // Guarded by changing.
   private boolean stopped;
@@ -54,6 +57,7 @@ final class StopNotes {
   StopNotes(Path directory, BackupPlan archive) {
     folder = Location.of(archive.target()).resolve("stops");
     reminder = directory.resolve("recovery-note");
+    seenClaim = directory.resolve("recovery-claim");
   }
 
   /** Leaves the note of an orderly stop, unless the archive would not let it be withdrawn. */
@@ -111,16 +115,24 @@ final class StopNotes {
 
   private boolean deleteOwnFile() throws IOException {
     if (Files.exists(reminder)) {
-      folder.resolve(SealedFile.readText(reminder)).delete();
+      delete(SealedFile.readText(reminder));
     }
     return Files.deleteIfExists(reminder);
+  }
+
+  /** A deletion also succeeds if the archive's disk is not mounted, but a list does not. */
+  private void delete(String name) throws IOException {
+    folder.resolve(name).delete();
+    if (folder.list(name).stream().anyMatch(entry -> entry.name().equals(name))) {
+      throw new IOException(folder.resolve(name) + " is still there after its deletion");
+    }
   }
 
   /**
    * Prepares the run of a member. Touches the archive only if the instance has left a file there.
    *
    * @return the claim of another member, because of which this one must not run; empty if none
-   * @throws IOException if the archive cannot be used
+   * @throws IOException if the archive cannot be used, and no claim is known
    */
   Optional<Location> withdraw(long cluster, long member) throws IOException {
     if (!Files.exists(reminder)) {
@@ -132,16 +144,28 @@ final class StopNotes {
     boolean dropped =
         own.endsWith("-" + MemberIds.hex(member) + CLAIM)
             || (own.startsWith(prefix(cluster)) && own.endsWith(CLAIM));
-    Optional<Location> claim =
-        within(
-            START_MAX,
-            () -> {
-              if (noted || dropped) {
-                folder.resolve(own).delete();
-              }
-              return noted ? files(cluster, CLAIM).stream().findFirst() : Optional.empty();
-            });
-    if (claim.isEmpty()) {
+    Optional<Location> claim;
+    try {
+      claim =
+          within(
+              START_MAX,
+              () -> {
+                if (noted || dropped) {
+                  delete(own);
+                }
+                return noted ? files(cluster, CLAIM).stream().findFirst() : Optional.empty();
+              });
+    } catch (IOException e) {
+      String seen = Files.exists(seenClaim) ? SealedFile.readText(seenClaim) : "";
+      if (seen.startsWith(prefix(cluster))) {
+        return Optional.of(folder.resolve(seen));
+      }
+      throw e;
+    }
+    if (claim.isPresent()) {
+      SealedFile.writeText(seenClaim, claim.get().name());
+    } else {
+      Files.deleteIfExists(seenClaim);
       Files.delete(reminder);
     }
     return claim;
@@ -152,7 +176,8 @@ final class StopNotes {
    */
   private <T> T within(Duration limit, Callable<T> change) throws IOException {
     FutureTask<T> result = new FutureTask<>(change);
-    try (TaskScope scope = TaskScope.openIndependent("stop-notes")) {
+    TaskScope scope = TaskScope.openIndependent("stop-notes");
+    try {
       // A platform thread: a call to a silent file system blocks in the kernel.
       scope.forkPlatform(
           "change",
@@ -172,6 +197,10 @@ final class StopNotes {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("the change of " + folder + " was interrupted");
+    } finally {
+      // Closing the scope would wait for a thread that no interrupt reaches.
+      scope.cancel();
+      boolean unused = scope.awaitEnd(CANCEL_MAX);
     }
   }
 

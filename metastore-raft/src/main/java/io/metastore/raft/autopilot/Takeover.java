@@ -40,7 +40,11 @@ record Takeover(
    * @param index end of that cluster's log in the archive; 0 if it has none
    * @param claimed true if another member has begun to replace that cluster
    */
-  record Evidence(long cluster, long index, List<StopNote> notes, boolean claimed) {}
+  record Evidence(long cluster, long index, List<StopNote> notes, boolean claimed) {
+    boolean hasNoteOf(long member) {
+      return notes.stream().anyMatch(note -> note.member() == member);
+    }
+  }
 
   /**
    * Returns a source with every acknowledged write; empty if the cluster may not have ended by
@@ -51,7 +55,10 @@ record Takeover(
    */
   Optional<Source> source(Evidence archive, long applied, boolean caughtUp) {
     boolean own = archive.cluster() == self.getCluster();
-    if (archive.claimed() || !haveStopped(archive.notes(), own)) {
+    // A member that runs beside its note has returned during an outage of the archive. So may
+    // the others, before they crashed.
+    boolean stale = running().anyMatch(archive::hasNoteOf);
+    if (stale || archive.claimed() || !haveStopped(archive.notes(), own)) {
       return Optional.empty();
     }
     List<LastEntry> ends = archive.notes().stream().map(StopNote::end).toList();

@@ -67,6 +67,15 @@ final class TakeoverTest {
   }
 
   @Test
+  void theNoteOfARunningMemberShowsThatTheOthersMayBeStaleToo() {
+    StopNote second = note(2, 10, 1L, 2L, 3L);
+    StopNote third = note(3, 10, 1L, 2L, 3L);
+    assertEquals(Optional.empty(), source(12, false, note(1, 5, 1L, 2L, 3L), second, third));
+    found.answers().put("member4", member(4, 9).build());
+    assertEquals(Optional.empty(), source(12, false, second, third, note(4, 5, 1L, 2L, 3L)));
+  }
+
+  @Test
   void everyAddressMustAnswer() {
     assertTrue(isDueBeside(empty("a"), empty("b")));
     found.missing().add("stopped:1");

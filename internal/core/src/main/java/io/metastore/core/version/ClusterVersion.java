@@ -48,7 +48,7 @@ public enum ClusterVersion {
   /** A backup may consist of the files of the engine's checkpoint. */
   V6(6, "0.5.0", 4, List.of()),
 
-  /** RocksDB may keep large values in blob files. */
+  /** RocksDB may keep large values in blob files, and instances note their stops in the archive. */
   V7(7, "0.8.0", 4, List.of());
 
   /** The oldest version that this release supports. */

@@ -35,7 +35,7 @@ final class TaskErrorsIT {
   /** Threads that end by themselves, and the one that runs only when its member stops. */
   private static final Pattern BRIEF =
       Pattern.compile(
-          ".*(/action|reply|scan-|list-|-thread|groupManagement|Election|founder|arrival|admission|shutdown).*");
+          ".*(/action|reply|scan-|list-|-thread|groupManagement|Election|founder|greeting|arrival|admission|shutdown).*");
 
   private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
   private final Semaphore restarts = new Semaphore(0);
@@ -155,6 +155,7 @@ final class TaskErrorsIT {
   private void inject(ErrorInjector injector, String kind) throws Exception {
     Process program = injector.process();
     List<ThreadReference> members = threads(injector, "[ab]/commit");
+    Await.until("a thread of " + kind, () -> !threads(injector, Pattern.quote(kind)).isEmpty());
     List<ThreadReference> victims = threads(injector, Pattern.quote(kind));
     System.out.println("error in " + victims.size() + " of " + kind);
     victims.forEach(injector::arm);

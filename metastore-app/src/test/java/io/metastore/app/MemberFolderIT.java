@@ -98,7 +98,12 @@ final class MemberFolderIT {
   @ValueSource(strings = {"--storage=rocksdb", "--wal-dir=wal"})
   void earlierReleasesRefuseANewMemberUntilTheManualsStep(String flag) throws Exception {
     Path previous = Releases.require("0.7.0");
-    serve(Command.home(), "none", "1", flag);
+    // A cluster that this build has founded could not be rolled back at all.
+    serve(previous, "none", "0");
+    shell(
+        "%s snapshot save saved --data-dir=data; rm -r data; %<s snapshot restore saved --data-dir=data %s --initial-advertise-peer-urls=http://127.0.0.1:%s"
+            .formatted(previous.resolve("bin/metastore"), flag, ServerProcess.peerPort(folder)));
+    serve(Command.home(), "0", "1", flag);
     assertEquals("700 member", shell("echo $(stat -c %a data) $(ls -A data)"));
 
     assertFalse(refusal(previous, flag).contains("delete"));

@@ -91,7 +91,7 @@ final class AutoClusterUpgradeIT {
       pod.terminate();
     }
 
-    assertFalse(Files.exists(archive.resolve("stops")));
+    assertFalse(Files.exists(archive.resolve(".stops")));
   }
 
   private void makeDisks(int count) throws IOException {

@@ -179,7 +179,7 @@ final class TakeoverIT {
     found(3);
     put("a", "kept");
     all.stop(List.of("a", "b", "c"));
-    Path stops = archive.resolve("stops");
+    Path stops = archive.resolve(".stops");
     Path away = Files.move(stops, temp.resolve("away"));
     assertNotEquals(0, away.toFile().list().length);
     // Nothing below a file can be listed or deleted.

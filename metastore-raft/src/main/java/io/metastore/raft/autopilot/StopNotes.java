@@ -55,7 +55,8 @@ final class StopNotes {
   private boolean stopped;
 
   StopNotes(Path directory, BackupPlan archive) {
-    folder = Location.of(archive.target()).resolve("stops");
+    // Hidden, because scripts take the last name in an archive for its newest series.
+    folder = Location.of(archive.target()).resolve(".stops");
     reminder = directory.resolve("recovery-note");
     seenClaim = directory.resolve("recovery-claim");
   }

@@ -192,6 +192,26 @@ final class TakeoverIT {
     Await.until("the end of the notes", () -> stops.toFile().list().length == 0);
   }
 
+  @Test
+  void aSoleReturningVoterTakesOverWhenTheArchiveIsBack() throws Exception {
+    found(3);
+    put("a", "kept");
+    all.stop(List.of("a", "b", "c"));
+    Path stops = archive.resolve(".stops");
+    Path away = Files.move(stops, temp.resolve("away"));
+    Files.createFile(stops);
+
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      Future<Metastore> returning = threads.submit(() -> all.open("a", all.settings));
+      Await.until("a code", () -> Files.exists(temp.resolve("a/recovery-code")));
+      Files.move(away, stops, StandardCopyOption.REPLACE_EXISTING);
+      all.start("d", "e");
+      returning.get();
+    }
+
+    assertAllHave("kept");
+  }
+
   private Set<Long> ids(List<String> names) {
     return names.stream()
         .map(name -> all.node(name).consensus().memberId())

@@ -4,6 +4,7 @@ import io.metastore.api.AutoCluster;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.storage.StorageException;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.InstanceState;
 import io.metastore.core.message.LastEntry;
@@ -311,21 +312,21 @@ public final class Autopilot {
     if (stops == null || !isInstance() || removed.isDone()) {
       return;
     }
-    // After a rollback, an earlier release would run the member and leave its note in place.
-    if (own.membership().version().getNumber() < ClusterVersion.V7.number()) {
-      return;
-    }
     ConsensusStatus status = own.status().get();
     LastEntry last = own.lastEntry().get();
     // An earlier run may have acknowledged any entry of the log.
     LastEntry end = wasCurrent ? last.toBuilder().setIndex(written).build() : last;
     List<Long> voters = own.log().voters().stream().map(Member::getID).toList();
     try {
-      stops.announce(cluster, new StopNote(status.memberId(), end, voters));
-    } catch (IOException e) {
+      // After a rollback, an earlier release would run the member and leave its note in place.
+      if (own.membership().version().getNumber() >= ClusterVersion.V7.number()) {
+        stops.announce(cluster, new StopNote(status.memberId(), end, voters));
+      }
+    } catch (IOException | StorageException e) {
       LogLine.warn(LOG)
           .addKeyValue("name", own.name())
-          .addKeyValue("because", FileErrors.describe(e))
+          .addKeyValue(
+              "because", e instanceof IOException io ? FileErrors.describe(io) : e.toString())
           .log("the archive has no note of this stop, so the others treat it like a crash");
     }
   }

@@ -4,6 +4,7 @@ import io.metastore.api.AutoCluster;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.file.ClosedFolders;
+import io.metastore.backup.location.Location;
 import io.metastore.core.message.Enrolment;
 import io.metastore.core.message.InstanceState;
 import io.metastore.core.message.PeerRequest;
@@ -101,23 +102,31 @@ public final class Entrance {
   }
 
   /** Returns why a member that has noted its last stop must not run yet; empty if it may. */
-  private Optional<String> withdrawNote(ArchiveRecovery archive, DataDirectory.Identity place) {
+  private Optional<String> withdrawNote(ArchiveRecovery archive, DataDirectory.Identity place)
+      throws StartException {
     try {
-      return archive
-          .stops()
-          .withdraw(place.clusterId(), place.memberId())
-          .map(
-              claim ->
-                  "another instance has replaced its cluster. If no instance of the new cluster is left, delete "
-                      + claim);
+      return archive.stops().withdraw(place.clusterId(), place.memberId()).map(Entrance::replaced);
     } catch (IOException e) {
-      // The member deletes its note later. Only behind a partition could it miss a takeover.
-      return surveyed.unclear().isEmpty() || surveyed.any(InstanceState::getHasLeader)
-          ? Optional.empty()
-          : Optional.of(
-              "it reaches neither all instances nor the archive, so its cluster may have been replaced: "
-                  + FileErrors.describe(e));
+      // The member deletes its note later. Only without a leader could it miss a takeover.
+      if (surveyed.any(InstanceState::getHasLeader)) {
+        return Optional.empty();
+      }
+      if (!surveyed.unclear().isEmpty()) {
+        return Optional.of(
+            "it reaches neither all instances nor the archive, so its cluster may have been replaced: "
+                + FileErrors.describe(e));
+      }
     }
+    try {
+      return archive.stops().seenClaim(place.clusterId()).map(Entrance::replaced);
+    } catch (IOException e) {
+      throw NodeStorage.refusal(options.member().dataDirectory(), e);
+    }
+  }
+
+  private static String replaced(Location claim) {
+    return "another instance has replaced its cluster. If no instance of the new cluster is left, delete "
+        + claim;
   }
 
   private DataDirectory.Identity place() throws StartException, InterruptedException {

@@ -118,6 +118,7 @@ final class StopNotes {
     if (Files.exists(reminder)) {
       delete(SealedFile.readText(reminder));
     }
+    Files.deleteIfExists(seenClaim);
     return Files.deleteIfExists(reminder);
   }
 
@@ -133,7 +134,7 @@ final class StopNotes {
    * Prepares the run of a member. Touches the archive only if the instance has left a file there.
    *
    * @return the claim of another member, because of which this one must not run; empty if none
-   * @throws IOException if the archive cannot be used, and no claim is known
+   * @throws IOException if the archive cannot be used
    */
   Optional<Location> withdraw(long cluster, long member) throws IOException {
     if (!Files.exists(reminder)) {
@@ -145,24 +146,15 @@ final class StopNotes {
     boolean dropped =
         own.endsWith("-" + MemberIds.hex(member) + CLAIM)
             || (own.startsWith(prefix(cluster)) && own.endsWith(CLAIM));
-    Optional<Location> claim;
-    try {
-      claim =
-          within(
-              START_MAX,
-              () -> {
-                if (noted || dropped) {
-                  delete(own);
-                }
-                return noted ? files(cluster, CLAIM).stream().findFirst() : Optional.empty();
-              });
-    } catch (IOException e) {
-      String seen = Files.exists(seenClaim) ? SealedFile.readText(seenClaim) : "";
-      if (seen.startsWith(prefix(cluster))) {
-        return Optional.of(folder.resolve(seen));
-      }
-      throw e;
-    }
+    Optional<Location> claim =
+        within(
+            START_MAX,
+            () -> {
+              if (noted || dropped) {
+                delete(own);
+              }
+              return noted ? files(cluster, CLAIM).stream().findFirst() : Optional.empty();
+            });
     if (claim.isPresent()) {
       SealedFile.writeText(seenClaim, claim.get().name());
     } else {
@@ -170,6 +162,13 @@ final class StopNotes {
       Files.delete(reminder);
     }
     return claim;
+  }
+
+  /** Returns the claim that {@link #withdraw} has found when it last reached the archive. */
+  Optional<Location> seenClaim(long cluster) throws IOException {
+    return Optional.of(Files.exists(seenClaim) ? SealedFile.readText(seenClaim) : "")
+        .filter(name -> name.startsWith(prefix(cluster)))
+        .map(folder::resolve);
   }
 
   /**

@@ -49,7 +49,7 @@ public final class MemberFiles {
 
   private static final Pattern OTHERS =
       Pattern.compile(
-          "log|last-run|fixtures|token|member|(wrong|damaged)-store|recovery-(code|doubt)");
+          "log|last-run|fixtures|token|member|(wrong|damaged)-store|recovery-(code|doubt|note|claim)");
 
   private MemberFiles() {}
 

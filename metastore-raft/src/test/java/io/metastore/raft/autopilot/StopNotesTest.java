@@ -88,13 +88,12 @@ final class StopNotesTest {
     assertTrue(claim.isPresent());
 
     unmount();
-    assertEquals(claim, start("returning").withdraw(CLUSTER, 1));
+    assertThrows(IOException.class, () -> start("returning").withdraw(CLUSTER, 1));
+    assertEquals(claim, start("returning").seenClaim(CLUSTER));
 
     mount();
     assertTrue(other.tidy());
     assertEquals(Optional.empty(), start("returning").withdraw(CLUSTER, 1));
-    start("returning").announce(CLUSTER, NOTES.getFirst());
-    unmount();
-    assertThrows(IOException.class, () -> start("returning").withdraw(CLUSTER, 1));
+    assertEquals(Optional.empty(), start("returning").seenClaim(CLUSTER));
   }
 }

@@ -27,6 +27,7 @@ import io.metastore.core.message.LineDecision;
 import io.metastore.core.message.LogPosition;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
+import io.metastore.core.message.SeriesMark;
 import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
 import io.metastore.testkit.Await;
@@ -299,6 +300,11 @@ final class SnapshotCommandTest {
 
   /** Adds a series whose manifest promises a revision, and returns its folder. */
   private static Path series(Path archive, long beganMillis, long revision) throws IOException {
+    return series(archive, beganMillis, revision, ArchiveChoice.in(Location.of(archive)).marks());
+  }
+
+  private static Path series(Path archive, long beganMillis, long revision, List<SeriesMark> seen)
+      throws IOException {
     LogPosition start =
         LogPosition.newBuilder()
             .setIndex(12)
@@ -314,7 +320,7 @@ final class SnapshotCommandTest {
             start,
             archive,
             LineDecision.getDefaultInstance(),
-            ArchiveChoice.in(Location.of(archive)).marks())) {
+            seen)) {
       return archive.resolve(writer.series().name());
     }
   }
@@ -324,6 +330,20 @@ final class SnapshotCommandTest {
         snapshot(SnapshotFormat.METASTORE),
         series.resolve("snapshot-%019d-%016x".formatted(12, 1)));
     return series;
+  }
+
+  @Test
+  void olderDataDoNotStandInForASeriesThatAwaitsItsSnapshot() throws Exception {
+    Path archive = Files.createDirectory(temp.resolve("archive"));
+    Path older = withSnapshot(series(archive, 1000, 6));
+    Path newer = series(archive, 2000, 50, List.of());
+    String data = "--data-dir=" + temp.resolve("data");
+
+    assertEquals(DATA, run("snapshot", "restore", archive, data), this::err);
+
+    assertTrue(err().contains("is not complete: " + newer), this::err);
+    assertTrue(err().contains("metastore snapshot restore " + older + " --until=6"), this::err);
+    assertEquals(0, run("snapshot", "restore", older, "--until=6", data), this::err);
   }
 
   @ParameterizedTest

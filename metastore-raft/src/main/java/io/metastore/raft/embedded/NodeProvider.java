@@ -117,12 +117,11 @@ public final class NodeProvider implements EmbeddedProvider {
     if (Files.isDirectory(backup)) {
       Choice.Chosen choice =
           ArchiveChoice.in(Location.of(backup))
-              .find(RestorePoint.NEWEST)
+              .findWhole(RestorePoint.NEWEST)
               .unlessRefused()
               .orElseThrow(() -> new IOException("the directory has no archive"));
       SeriesSummary end = choice.chosen();
       LoggerFactory.getLogger(NodeProvider.class).info("chosen series: {}", end.text());
-      choice.warning().ifPresent(LoggerFactory.getLogger(NodeProvider.class)::warn);
       return member.run(end.series(), RestorePoint.NEWEST, bump);
     }
     try (SnapshotFile snapshot = SnapshotFile.open(backup, true)) {

@@ -159,6 +159,17 @@ public record ArchiveChoice(
   }
 
   /**
+   * Chooses like {@link #find}, but lets no older data stand in. So a command that ends without an
+   * error has restored all writes that the archive knows of.
+   */
+  public Choice findWhole(RestorePoint point) {
+    Choice found = find(point);
+    return found instanceof Choice.Chosen chosen && chosen.warning().isPresent()
+        ? new Choice.Refused(chosen.warning().get(), clusters)
+        : found;
+  }
+
+  /**
    * Returns the series for a point; empty if none has it, or if the archive has never seen a write.
    *
    * @throws BackupException if a person must choose; the message lists the candidates

@@ -65,7 +65,7 @@ public final class ArchivePoint {
   }
 
   /**
-   * Chooses the series for a point, and warns if it lacks writes.
+   * Chooses the series for a point.
    *
    * @throws BackupException if a person must choose, after a comparison of the clusters is printed
    */
@@ -73,16 +73,14 @@ public final class ArchivePoint {
       CommandSpec spec, Location archive, ArchiveChoice choice, RestorePoint point)
       throws BackupException {
     PrintWriter err = spec.commandLine().getErr();
-    Choice found = choice.find(point);
+    Choice found = choice.findWhole(point);
     if (found instanceof Choice.Refused refused) {
       new RivalClusters(archive, choice, refused.rivals(), point)
           .lines()
           .forEach(line -> err.println(SafeText.of(line)));
       throw new BackupException(refused.reason());
     }
-    Optional<Choice.Chosen> chosen = found.unlessRefused();
-    chosen.flatMap(Choice.Chosen::warning).ifPresent(lack -> err.println("Warning: " + lack));
-    return chosen;
+    return found.unlessRefused();
   }
 
   /**

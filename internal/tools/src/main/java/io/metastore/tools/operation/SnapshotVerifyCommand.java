@@ -104,7 +104,7 @@ public final class SnapshotVerifyCommand implements Callable<Integer> {
         ArchivePoint.choose(spec, archive, choice, RestorePoint.NEWEST)
             .orElseThrow(
                 () -> new BackupException(archive + " has no snapshot, so it cannot be restored"));
-    boolean isRestorable = found.lost().isEmpty() && !faulty.containsKey(found.chosen().series());
+    boolean isRestorable = !faulty.containsKey(found.chosen().series());
     if (isRestorable) {
       listSpareSeries(choice);
     }

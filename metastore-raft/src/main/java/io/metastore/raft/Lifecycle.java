@@ -140,9 +140,12 @@ final class Lifecycle {
     closing.plan("commit stream", applyLoop::close);
     replication.archiver().ifPresent(archiver -> closing.plan("archive", archiver::finish));
     if (autopilot != null) {
-      closing.plan("note of the stop", () -> announceStop(autopilot));
+      closing.plan("end of the log", () -> keepLogEnd(autopilot));
     }
     closing.plan("log", this::closeLog);
+    if (autopilot != null) {
+      closing.plan("note of the stop", () -> announceStop(autopilot));
+    }
     closing.plan("tasks", scope);
     closing.plan("snapshots for clients", upkeep.clientSnapshots()::close);
     closing.plan("scans", clients.readers()::close);
@@ -222,10 +225,20 @@ final class Lifecycle {
     }
   }
 
-  private void announceStop(Autopilot autopilot) {
-    if (!outcome.isCompletedExceptionally() && !closing.hasFailed()) {
-      replication.archiver().ifPresent(archiver -> autopilot.announceStop(archiver.lastWrite()));
+  private void keepLogEnd(Autopilot autopilot) {
+    if (isOrderly()) {
+      replication.archiver().ifPresent(archiver -> autopilot.keepLogEnd(archiver.lastWrite()));
     }
+  }
+
+  private void announceStop(Autopilot autopilot) {
+    if (isOrderly()) {
+      autopilot.announceStop();
+    }
+  }
+
+  private boolean isOrderly() {
+    return !outcome.isCompletedExceptionally() && !closing.hasFailed();
   }
 
   private void checkpointLeases() throws InterruptedException {

@@ -11,8 +11,10 @@ import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.location.Location;
+import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.directory.SetAside;
 import io.metastore.testkit.Await;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -159,14 +161,7 @@ final class TakeoverIT {
     put("a", "late");
     all.crash(List.of("a", "b"));
 
-    // These answer at the addresses of the crashed voters.
-    AutoCluster brief = all.settings.withStartTimeout(Duration.ofSeconds(15));
-    try (ExecutorService threads = Executors.newCachedThreadPool()) {
-      Stream.of("d", "e")
-          .map(name -> threads.submit(() -> all.open(name, brief)))
-          .toList()
-          .forEach(start -> assertThrows(ExecutionException.class, start::get));
-    }
+    assertNewInstancesWait();
     all.node("c").ignore(Set.of());
     all.start("a", "b");
 
@@ -174,22 +169,93 @@ final class TakeoverIT {
     assertAllHave("late");
   }
 
+  /** They answer at the addresses of two crashed voters. */
+  private void assertNewInstancesWait() {
+    AutoCluster brief = all.settings.withStartTimeout(Duration.ofSeconds(15));
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      Stream.of("d", "e")
+          .map(name -> threads.submit(() -> all.open(name, brief)))
+          .toList()
+          .forEach(start -> assertThrows(ExecutionException.class, start::get));
+    }
+  }
+
   @Test
   void allVotersReturnWithoutTheArchiveAndWithdrawTheirNotesLater() throws Exception {
     found(3);
     put("a", "kept");
     all.stop(List.of("a", "b", "c"));
-    Path stops = archive.resolve(".stops");
-    Path away = Files.move(stops, temp.resolve("away"));
-    assertNotEquals(0, away.toFile().list().length);
-    // Nothing below a file can be listed or deleted.
-    Files.createFile(stops);
+    hideNotes();
 
     all.start("a", "b", "c");
     assertAllHave("kept");
 
-    Files.move(away, stops, StandardCopyOption.REPLACE_EXISTING);
+    Path stops = showNotes();
     Await.until("the end of the notes", () -> stops.toFile().list().length == 0);
+  }
+
+  private void hideNotes() throws IOException {
+    Path away = Files.move(archive.resolve(".stops"), temp.resolve("away"));
+    assertNotEquals(0, away.toFile().list().length);
+    // Nothing below a file can be listed or deleted.
+    Files.createFile(archive.resolve(".stops"));
+  }
+
+  private Path showNotes() throws IOException {
+    return Files.move(
+        temp.resolve("away"), archive.resolve(".stops"), StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  @Test
+  void notesFromBeforeAnOutageDoNotCountEvenAfterARestartOfTheSurvivor() throws Exception {
+    found(3);
+    long cluster = all.node("c").consensus().clusterId();
+    all.stop(List.of("a", "b", "c"));
+    hideNotes();
+    all.start("a", "b", "c");
+    all.node("c").ignore(ids(List.of("a", "b")));
+    put("a", "late");
+    all.crash(List.of("a", "b", "c"));
+    showNotes();
+
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      Future<Metastore> survivor = threads.submit(() -> all.open("c", all.settings));
+      Await.until("a code", () -> Files.exists(temp.resolve("c/recovery-code")));
+      assertNewInstancesWait();
+      all.start("a", "b");
+      survivor.get();
+    }
+
+    assertEquals(cluster, all.node("c").consensus().clusterId());
+    assertAllHave("late");
+  }
+
+  @Test
+  void aMemberThatHasSeenAClaimWaitsDuringAnOutageEvenIfAnotherClusterHasALeader()
+      throws Exception {
+    found(4);
+    String claim = MemberIds.hex(all.node("a").consensus().clusterId()) + "-1.takeover";
+    all.stop(List.of("a", "b", "c"));
+    Files.createFile(archive.resolve(".stops").resolve(claim));
+    AutoCluster brief = all.settings.withStartTimeout(Duration.ofSeconds(8));
+    assertThrows(MetastoreException.class, () -> all.open("a", brief));
+    hideNotes();
+
+    try (ExecutorService threads = Executors.newCachedThreadPool();
+        Instances other = new Instances(temp)) {
+      Future<Metastore> unaware = threads.submit(() -> all.open("b", all.settings));
+      try {
+        Await.until("a code", () -> Files.exists(temp.resolve("b/recovery-code")));
+        other.open(
+            "x", AutoCluster.of("test", List.of(brief.addresses().getLast())).withFounders(1));
+
+        var refusal = assertThrows(MetastoreException.class, () -> all.open("a", brief));
+
+        assertTrue(refusal.getMessage().contains(claim), refusal::getMessage);
+      } finally {
+        unaware.cancel(true);
+      }
+    }
   }
 
   @Test
@@ -197,14 +263,12 @@ final class TakeoverIT {
     found(3);
     put("a", "kept");
     all.stop(List.of("a", "b", "c"));
-    Path stops = archive.resolve(".stops");
-    Path away = Files.move(stops, temp.resolve("away"));
-    Files.createFile(stops);
+    hideNotes();
 
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       Future<Metastore> returning = threads.submit(() -> all.open("a", all.settings));
       Await.until("a code", () -> Files.exists(temp.resolve("a/recovery-code")));
-      Files.move(away, stops, StandardCopyOption.REPLACE_EXISTING);
+      showNotes();
       all.start("d", "e");
       returning.get();
     }

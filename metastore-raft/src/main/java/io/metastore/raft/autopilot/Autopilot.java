@@ -73,6 +73,8 @@ public final class Autopilot {
   private volatile boolean newcomer;
   // Written by the task that ticks.
   private volatile long unfitNanos = startNanos;
+  // Null until the member stops in order.
+  private volatile @Nullable LastEntry logEnd;
   // These two belong to the task that reports.
   private long reportedTerm;
   private long reportedNanos;
@@ -302,25 +304,32 @@ public final class Autopilot {
   }
 
   /**
-   * Leaves a {@link StopNote}. The member must acknowledge no more writes, and its log must be
+   * Prepares {@link #announceStop}. The member must acknowledge no more writes, and its log must be
    * open.
    *
    * @param written index of the last write that the member has applied
    */
-  public void announceStop(long written) {
+  public void keepLogEnd(long written) {
+    if (lookout.stops() != null && isInstance() && !removed.isDone()) {
+      LastEntry last = own.lastEntry().get();
+      // An earlier run may have acknowledged any entry of the log.
+      logEnd = wasCurrent ? last.toBuilder().setIndex(written).build() : last;
+    }
+  }
+
+  /** Leaves a {@link StopNote}. The log must be closed, so that the member votes no more. */
+  public void announceStop() {
     StopNotes stops = lookout.stops();
-    if (stops == null || !isInstance() || removed.isDone()) {
+    LastEntry end = logEnd;
+    if (stops == null || end == null) {
       return;
     }
     ConsensusStatus status = own.status().get();
-    LastEntry last = own.lastEntry().get();
-    // An earlier run may have acknowledged any entry of the log.
-    LastEntry end = wasCurrent ? last.toBuilder().setIndex(written).build() : last;
     List<Long> voters = own.log().voters().stream().map(Member::getID).toList();
     try {
       // After a rollback, an earlier release would run the member and leave its note in place.
       if (own.membership().version().getNumber() >= ClusterVersion.V7.number()) {
-        stops.announce(cluster, new StopNote(status.memberId(), end, voters));
+        stops.announce(cluster, new StopNote(status.memberId(), status.term(), end, voters));
       }
     } catch (IOException | StorageException e) {
       LogLine.warn(LOG)

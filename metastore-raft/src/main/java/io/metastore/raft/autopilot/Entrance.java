@@ -108,7 +108,7 @@ public final class Entrance {
       return archive.stops().withdraw(place.clusterId(), place.memberId()).map(Entrance::replaced);
     } catch (IOException e) {
       // The member deletes its note later. Only without a leader could it miss a takeover.
-      if (surveyed.any(InstanceState::getHasLeader)) {
+      if (surveyed.any(other -> other.getHasLeader() && other.getCluster() == place.clusterId())) {
         return Optional.empty();
       }
       if (!surveyed.unclear().isEmpty()) {

@@ -179,10 +179,6 @@ final class Lookout {
     askers.clear();
     paused.set(false);
     recovery.forgetCode();
-    tidyIfDue();
-  }
-
-  private void tidyIfDue() {
     if (archive != null && System.nanoTime() - tidyDueNanos >= 0 && !archive.stops().tidy()) {
       tidyDueNanos = System.nanoTime() + settings.replaceAfter().toNanos();
     }
@@ -190,10 +186,6 @@ final class Lookout {
 
   private Optional<String> offerRecovery(Survey found) throws InterruptedException, IOException {
     recovery.keepCode(offer);
-    if (!hadLeader) {
-      // This member has seen no sign that the stopped ones have run again.
-      tidyIfDue();
-    }
     InstanceState self = question.get();
     List<InstanceState> all = new ArrayList<>(List.of(self));
     all.addAll(found.answers().values());
@@ -237,10 +229,7 @@ final class Lookout {
         && !own.hasLeader()) {
       return source;
     }
-    // A member that has had a leader keeps its note, which shows that the others may be stale.
-    if (!evidence.hasNoteOf(takeover.self().getMember())) {
-      boolean unused = archive.stops().tidy();
-    }
+    boolean unused = archive.stops().tidy();
     return Optional.empty();
   }
 

@@ -65,7 +65,8 @@ final class StopNotes {
   void announce(long cluster, StopNote note) throws IOException {
     String text =
         Stream.concat(
-                Stream.of(note.end().getTerm(), note.end().getIndex()), note.voters().stream())
+                Stream.of(note.term(), note.end().getTerm(), note.end().getIndex()),
+                note.voters().stream())
             .map(Long::toHexString)
             .collect(Collectors.joining(" ", "", "\n"));
     within(
@@ -222,8 +223,9 @@ final class StopNotes {
         notes.add(
             new StopNote(
                 Long.parseUnsignedLong(member, 16),
-                LastEntry.newBuilder().setTerm(numbers.get(0)).setIndex(numbers.get(1)).build(),
-                numbers.subList(2, numbers.size())));
+                numbers.get(0),
+                LastEntry.newBuilder().setTerm(numbers.get(1)).setIndex(numbers.get(2)).build(),
+                numbers.subList(3, numbers.size())));
       } catch (NumberFormatException | IndexOutOfBoundsException e) {
         throw new IOException(file + " is damaged", e);
       }

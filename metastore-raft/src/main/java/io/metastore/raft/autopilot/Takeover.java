@@ -40,11 +40,7 @@ record Takeover(
    * @param index end of that cluster's log in the archive; 0 if it has none
    * @param claimed true if another member has begun to replace that cluster
    */
-  record Evidence(long cluster, long index, List<StopNote> notes, boolean claimed) {
-    boolean hasNoteOf(long member) {
-      return notes.stream().anyMatch(note -> note.member() == member);
-    }
-  }
+  record Evidence(long cluster, long index, List<StopNote> notes, boolean claimed) {}
 
   /**
    * Returns a source with every acknowledged write; empty if the cluster may not have ended by
@@ -55,9 +51,10 @@ record Takeover(
    */
   Optional<Source> source(Evidence archive, long applied, boolean caughtUp) {
     boolean own = archive.cluster() == self.getCluster();
-    // A member that runs beside its note has returned during an outage of the archive. So may
-    // the others, before they crashed.
-    boolean stale = running().anyMatch(archive::hasNoteOf);
+    // The leader that wrote the last entry needed the vote of a missing voter. If no note has that
+    // term, the voter has run again after its note, and could not delete it.
+    long term = self.getLast().getTerm();
+    boolean stale = own && archive.notes().stream().allMatch(note -> note.term() < term);
     if (stale || archive.claimed() || !haveStopped(archive.notes(), own)) {
       return Optional.empty();
     }

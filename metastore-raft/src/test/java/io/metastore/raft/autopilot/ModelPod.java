@@ -194,7 +194,9 @@ final class ModelPod {
         && runs()
         && reachesArchive()
         && cluster.members.containsKey(member)) {
-      site.archive.notes(cluster).add(new StopNote(member, state().getLast(), voters));
+      site.archive
+          .notes(cluster)
+          .add(new StopNote(member, /* term= */ 0, state().getLast(), voters));
       noted = true;
     }
   }

@@ -27,7 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class StopNotesTest {
   private static final long CLUSTER = 7;
   private static final List<StopNote> NOTES =
-      List.of(new StopNote(1, LastEntry.getDefaultInstance(), List.of(1L, 2L, 3L)));
+      List.of(
+          new StopNote(
+              1, 6, LastEntry.newBuilder().setTerm(5).setIndex(40).build(), List.of(1L, 2L, 3L)));
 
   @TempDir private Path temp;
 

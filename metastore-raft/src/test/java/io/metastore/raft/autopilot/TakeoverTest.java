@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 /** False alarms for member 1, whose fellow voters 2 and 3 have stopped. */
 final class TakeoverTest {
   private static final long REPLACED_CLUSTER = 6;
+  private static final long TERM = 4;
 
   private final Survey found = new Survey(new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
   private AutoCluster settings = AutoCluster.of("test", List.of("peers:1"));
@@ -29,7 +30,11 @@ final class TakeoverTest {
         .setCluster(7)
         .setMember(id)
         .setIssuedCode("code")
-        .setLast(LastEntry.newBuilder().setIndex(index));
+        .setLast(entry(TERM, index));
+  }
+
+  private static LastEntry entry(long term, long index) {
+    return LastEntry.newBuilder().setTerm(term).setIndex(index).build();
   }
 
   private boolean isDueBeside(InstanceState.Builder... others) {
@@ -44,7 +49,7 @@ final class TakeoverTest {
   }
 
   private static StopNote note(long member, long index, Long... voters) {
-    return new StopNote(member, LastEntry.newBuilder().setIndex(index).build(), List.of(voters));
+    return new StopNote(member, TERM, entry(TERM, index), List.of(voters));
   }
 
   private Optional<Takeover.Source> source(long archived, boolean claimed, StopNote... notes) {
@@ -67,12 +72,12 @@ final class TakeoverTest {
   }
 
   @Test
-  void theNoteOfARunningMemberShowsThatTheOthersMayBeStaleToo() {
-    StopNote second = note(2, 10, 1L, 2L, 3L);
-    StopNote third = note(3, 10, 1L, 2L, 3L);
-    assertEquals(Optional.empty(), source(12, false, note(1, 5, 1L, 2L, 3L), second, third));
-    found.answers().put("member4", member(4, 9).build());
-    assertEquals(Optional.empty(), source(12, false, second, third, note(4, 5, 1L, 2L, 3L)));
+  void notesAreStaleIfNoneHasTheTermOfTheLastEntry() {
+    StopNote second = new StopNote(2, TERM - 1, entry(TERM - 1, 5), List.of(1L, 2L, 3L));
+    StopNote third = new StopNote(3, TERM - 1, second.end(), second.voters());
+    StopNote voted = new StopNote(3, TERM, second.end(), second.voters());
+    assertEquals(Optional.empty(), source(12, false, second, third));
+    assertEquals(Optional.of(Takeover.Source.OWN_DATA), source(12, false, second, voted));
   }
 
   @Test

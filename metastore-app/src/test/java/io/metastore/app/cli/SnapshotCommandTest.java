@@ -1,6 +1,7 @@
 package io.metastore.app.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -343,6 +344,7 @@ final class SnapshotCommandTest {
 
     assertTrue(err().contains("is not complete: " + newer), this::err);
     assertTrue(err().contains("metastore snapshot restore " + older + " --until=6"), this::err);
+    assertFalse(err().contains("snapshot promote"), this::err);
     assertEquals(0, run("snapshot", "restore", older, "--until=6", data), this::err);
   }
 

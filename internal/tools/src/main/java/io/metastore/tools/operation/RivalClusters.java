@@ -27,7 +27,10 @@ record RivalClusters(
     lines.add("");
     lines.add("To restore a cluster, add the flags of your member to its command:");
     rivals.forEach(cluster -> lines.add("  " + number(cluster) + "  " + restore(cluster)));
-    if (point.equals(RestorePoint.NEWEST) && choice.all().size() > 1) {
+    boolean undecided =
+        rivals.size() > 1
+            || choice.all().stream().anyMatch(one -> one.role() == SeriesRole.PROMOTING);
+    if (point.equals(RestorePoint.NEWEST) && undecided) {
       lines.add("To make a cluster the main line, stop the others and run its command:");
       for (ArchivedCluster cluster : rivals) {
         lines.add(

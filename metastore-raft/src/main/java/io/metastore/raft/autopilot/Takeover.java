@@ -51,11 +51,9 @@ record Takeover(
    */
   Optional<Source> source(Evidence archive, long applied, boolean caughtUp) {
     boolean own = archive.cluster() == self.getCluster();
-    // The leader that wrote the last entry needed the vote of a missing voter. If no note has that
-    // term, the voter has run again after its note, and could not delete it.
-    long term = self.getLast().getTerm();
-    boolean stale = own && archive.notes().stream().allMatch(note -> note.term() < term);
-    if (stale || archive.claimed() || !haveStopped(archive.notes(), own)) {
+    if ((own && areStale(archive.notes()))
+        || archive.claimed()
+        || !haveStopped(archive.notes(), own)) {
       return Optional.empty();
     }
     List<LastEntry> ends = archive.notes().stream().map(StopNote::end).toList();
@@ -72,6 +70,20 @@ record Takeover(
     return coversRunning && ends.stream().allMatch(end -> end.getIndex() <= archive.index())
         ? Optional.of(Source.ARCHIVE)
         : Optional.empty();
+  }
+
+  /**
+   * A majority has elected the leader that wrote the last entry. If the notes leave no such
+   * majority, a voter has run again after its note, and could not delete it.
+   */
+  private boolean areStale(List<StopNote> notes) {
+    long absent =
+        notes.stream()
+            .filter(note -> note.term() < self.getLast().getTerm())
+            .map(StopNote::member)
+            .filter(member -> voters.contains(member) && running().noneMatch(member::equals))
+            .count();
+    return absent > 0 && 2 * absent >= voters.size();
   }
 
   /** The voters may have changed since this member last heard of them. */

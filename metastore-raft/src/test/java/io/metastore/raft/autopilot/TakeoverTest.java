@@ -72,12 +72,21 @@ final class TakeoverTest {
   }
 
   @Test
-  void notesAreStaleIfNoneHasTheTermOfTheLastEntry() {
+  void notesAreStaleIfNoMajorityCanHaveElectedTheLastLeader() {
     StopNote second = new StopNote(2, TERM - 1, entry(TERM - 1, 5), List.of(1L, 2L, 3L));
     StopNote third = new StopNote(3, TERM - 1, second.end(), second.voters());
     StopNote voted = new StopNote(3, TERM, second.end(), second.voters());
     assertEquals(Optional.empty(), source(12, false, second, third));
     assertEquals(Optional.of(Takeover.Source.OWN_DATA), source(12, false, second, voted));
+    assertEquals(
+        Optional.empty(),
+        source(12, false, second, third, note(4, 10, 1L, 2L, 3L)),
+        "a learner has no vote");
+    StopNote own = new StopNote(1, TERM - 1, second.end(), second.voters());
+    assertEquals(
+        Optional.of(Takeover.Source.OWN_DATA),
+        source(12, false, own, second, voted),
+        "the member itself may have voted");
   }
 
   @Test

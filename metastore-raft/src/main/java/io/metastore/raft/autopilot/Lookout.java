@@ -196,7 +196,13 @@ final class Lookout {
     }
     String advice = RecoveryOffer.advice(all);
     List<Long> voters = own.log().voters().stream().map(Member::getID).toList();
-    Takeover takeover = new Takeover(self, voters, own.membership()::isRemoved, settings, found);
+    List<Long> next =
+        own.log().configuration().members().stream()
+            .filter(member -> !member.getIsLearner())
+            .map(Member::getID)
+            .toList();
+    Takeover takeover =
+        new Takeover(self, voters, next, own.membership()::isRemoved, settings, found);
     if (archive != null && takeover.isDue()) {
       try {
         Optional<Takeover.Source> source = claim(takeover, archive);

@@ -18,12 +18,14 @@ import java.util.stream.Stream;
  * as far as all notes. The caller also checks that nobody writes the archive.
  *
  * @param self state of a running member
- * @param voters ids of the voters in its configuration
+ * @param voters ids of the voters in its configuration, before and after a change that is under way
+ * @param nextVoters those after such a change
  * @param replaced is true for the id of a cluster that its own has replaced
  */
 record Takeover(
     InstanceState self,
     List<Long> voters,
+    List<Long> nextVoters,
     LongPredicate replaced,
     AutoCluster settings,
     Survey found) {
@@ -81,9 +83,9 @@ record Takeover(
         notes.stream()
             .filter(note -> note.term() < self.getLast().getTerm())
             .map(StopNote::member)
-            .filter(member -> voters.contains(member) && running().noneMatch(member::equals))
+            .filter(member -> nextVoters.contains(member) && running().noneMatch(member::equals))
             .count();
-    return absent > 0 && 2 * absent >= voters.size();
+    return absent > 0 && 2 * absent >= nextVoters.size();
   }
 
   /** The voters may have changed since this member last heard of them. */

@@ -337,7 +337,7 @@ final class ModelPod {
 
   private void takeOverIfDue(ModelCluster lost, ModelArchive archive, Survey found) {
     Takeover takeover =
-        new Takeover(state().build(), voters, this::knowsAsRemoved, site.settings, found);
+        new Takeover(state().build(), voters, voters, this::knowsAsRemoved, site.settings, found);
     ModelCluster last = Objects.requireNonNull(archive.cluster);
     ModelCluster ended = last.id > lost.id ? last : lost;
     Takeover.Evidence evidence =

@@ -20,6 +20,7 @@ final class TakeoverTest {
 
   private final Survey found = new Survey(new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
   private AutoCluster settings = AutoCluster.of("test", List.of("peers:1"));
+  private List<Long> voters = List.of(1L, 2L, 3L);
 
   private static InstanceState.Builder empty(String name) {
     return InstanceState.newBuilder().setName(name);
@@ -42,9 +43,8 @@ final class TakeoverTest {
     for (InstanceState.Builder other : others) {
       found.answers().put(other.getName(), other.build());
     }
-    List<Long> voters = List.of(1L, 2L, 3L);
     return new Takeover(
-            member(1, 10).build(), voters, id -> id == REPLACED_CLUSTER, settings, found)
+            member(1, 10).build(), voters, voters, id -> id == REPLACED_CLUSTER, settings, found)
         .isDue();
   }
 
@@ -53,7 +53,8 @@ final class TakeoverTest {
   }
 
   private Optional<Takeover.Source> source(long archived, boolean claimed, StopNote... notes) {
-    return new Takeover(member(1, 10).build(), List.of(1L, 2L, 3L), id -> false, settings, found)
+    return new Takeover(
+            member(1, 10).build(), voters, List.of(1L, 2L, 3L), id -> false, settings, found)
         .source(new Takeover.Evidence(7, archived, List.of(notes), claimed), 10, true);
   }
 
@@ -87,6 +88,16 @@ final class TakeoverTest {
         Optional.of(Takeover.Source.OWN_DATA),
         source(12, false, own, second, voted),
         "the member itself may have voted");
+  }
+
+  @Test
+  void aVoterThatIsBeingRemovedWasNotNeededForTheElection() {
+    voters = List.of(1L, 2L, 3L, 4L);
+    StopNote second = new StopNote(2, TERM - 1, entry(TERM - 1, 9), voters);
+    StopNote removed = new StopNote(4, TERM - 1, entry(TERM - 1, 5), voters);
+    assertEquals(
+        Optional.of(Takeover.Source.OWN_DATA),
+        source(12, false, second, note(3, 10, 1L, 2L, 3L), removed));
   }
 
   @Test

@@ -201,8 +201,8 @@ final class Lookout {
             .filter(member -> !member.getIsLearner())
             .map(Member::getID)
             .toList();
-    Takeover takeover =
-        new Takeover(self, voters, next, own.membership()::isRemoved, settings, found);
+    Takeover.Log log = new Takeover.Log(own.lastEntry().get().getTerm(), voters, next);
+    Takeover takeover = new Takeover(self, log, own.membership()::isRemoved, settings, found);
     if (archive != null && takeover.isDue()) {
       try {
         Optional<Takeover.Source> source = claim(takeover, archive);

@@ -18,22 +18,25 @@ import java.util.stream.Stream;
  * as far as all notes. The caller also checks that nobody writes the archive.
  *
  * @param self state of a running member
- * @param voters ids of the voters in its configuration, before and after a change that is under way
- * @param nextVoters those after such a change
+ * @param log what its log shows; {@code self} may instead describe data that it has set aside
  * @param replaced is true for the id of a cluster that its own has replaced
  */
 record Takeover(
-    InstanceState self,
-    List<Long> voters,
-    List<Long> nextVoters,
-    LongPredicate replaced,
-    AutoCluster settings,
-    Survey found) {
+    InstanceState self, Log log, LongPredicate replaced, AutoCluster settings, Survey found) {
   /** Where the new cluster gets its data. */
   enum Source {
     OWN_DATA,
     ARCHIVE
   }
+
+  /**
+   * What the log of a member shows.
+   *
+   * @param term that of the last entry
+   * @param voters ids of the voters, both before and after a change that is under way
+   * @param nextVoters only those after such a change
+   */
+  record Log(long term, List<Long> voters, List<Long> nextVoters) {}
 
   /**
    * What the archive shows.
@@ -67,7 +70,7 @@ record Takeover(
     // A voter that still runs has left no note, and may have been the last leader.
     boolean coversRunning =
         !own
-            || running().noneMatch(voters::contains)
+            || running().noneMatch(log.voters()::contains)
             || archive.index() >= self.getLast().getIndex();
     return coversRunning && ends.stream().allMatch(end -> end.getIndex() <= archive.index())
         ? Optional.of(Source.ARCHIVE)
@@ -76,16 +79,21 @@ record Takeover(
 
   /**
    * A majority has elected the leader that wrote the last entry. If the notes leave no such
-   * majority, a voter has run again after its note, and could not delete it.
+   * majority, a voter has run again after its note, and could not delete it. The election may have
+   * come before or after the beginning of a change of the voters.
    */
   private boolean areStale(List<StopNote> notes) {
+    return leaveNoMajority(notes, log.voters()) && leaveNoMajority(notes, log.nextVoters());
+  }
+
+  private boolean leaveNoMajority(List<StopNote> notes, List<Long> voters) {
     long absent =
         notes.stream()
-            .filter(note -> note.term() < self.getLast().getTerm())
+            .filter(note -> note.term() < log.term())
             .map(StopNote::member)
-            .filter(member -> nextVoters.contains(member) && running().noneMatch(member::equals))
+            .filter(member -> voters.contains(member) && running().noneMatch(member::equals))
             .count();
-    return absent > 0 && 2 * absent >= nextVoters.size();
+    return absent > 0 && 2 * absent >= voters.size();
   }
 
   /** The voters may have changed since this member last heard of them. */
@@ -97,7 +105,7 @@ record Takeover(
             .filter(end -> !own || isLater(end));
     List<Long> last =
         latest.isEmpty()
-            ? voters
+            ? log.voters()
             : notes.stream()
                 .filter(note -> note.end().equals(latest.get()))
                 .flatMap(note -> note.voters().stream())
@@ -122,10 +130,14 @@ record Takeover(
             .filter(one -> Survey.hasData(one) && !replaced.test(one.getCluster()))
             .toList();
     long present =
-        members.stream().map(InstanceState::getMember).distinct().filter(voters::contains).count();
+        members.stream()
+            .map(InstanceState::getMember)
+            .distinct()
+            .filter(log.voters()::contains)
+            .count();
     return found.missing().isEmpty()
         && found.unclear().isEmpty()
-        && 2 * present <= voters.size()
+        && 2 * present <= log.voters().size()
         && areEnough(all)
         // An operator is about to restore another backup.
         && all.stream().noneMatch(StartPolicy::isRestored)

@@ -17,10 +17,11 @@ import org.junit.jupiter.api.Test;
 final class TakeoverTest {
   private static final long REPLACED_CLUSTER = 6;
   private static final long TERM = 4;
+  private static final List<Long> THREE = List.of(1L, 2L, 3L);
 
   private final Survey found = new Survey(new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
   private AutoCluster settings = AutoCluster.of("test", List.of("peers:1"));
-  private List<Long> voters = List.of(1L, 2L, 3L);
+  private Takeover.Log log = new Takeover.Log(TERM, THREE, THREE);
 
   private static InstanceState.Builder empty(String name) {
     return InstanceState.newBuilder().setName(name);
@@ -43,8 +44,7 @@ final class TakeoverTest {
     for (InstanceState.Builder other : others) {
       found.answers().put(other.getName(), other.build());
     }
-    return new Takeover(
-            member(1, 10).build(), voters, voters, id -> id == REPLACED_CLUSTER, settings, found)
+    return new Takeover(member(1, 10).build(), log, id -> id == REPLACED_CLUSTER, settings, found)
         .isDue();
   }
 
@@ -53,8 +53,7 @@ final class TakeoverTest {
   }
 
   private Optional<Takeover.Source> source(long archived, boolean claimed, StopNote... notes) {
-    return new Takeover(
-            member(1, 10).build(), voters, List.of(1L, 2L, 3L), id -> false, settings, found)
+    return new Takeover(member(1, 10).build(), log, id -> false, settings, found)
         .source(new Takeover.Evidence(7, archived, List.of(notes), claimed), 10, true);
   }
 
@@ -92,12 +91,31 @@ final class TakeoverTest {
 
   @Test
   void aVoterThatIsBeingRemovedWasNotNeededForTheElection() {
-    voters = List.of(1L, 2L, 3L, 4L);
+    List<Long> voters = List.of(1L, 2L, 3L, 4L);
+    log = new Takeover.Log(TERM, voters, THREE);
     StopNote second = new StopNote(2, TERM - 1, entry(TERM - 1, 9), voters);
     StopNote removed = new StopNote(4, TERM - 1, entry(TERM - 1, 5), voters);
     assertEquals(
         Optional.of(Takeover.Source.OWN_DATA),
         source(12, false, second, note(3, 10, 1L, 2L, 3L), removed));
+  }
+
+  @Test
+  void aVoterThatIsBeingRemovedMayHaveDecidedTheElection() {
+    log = new Takeover.Log(TERM, THREE, List.of(1L, 3L));
+    StopNote third = new StopNote(3, TERM - 1, entry(TERM - 1, 5), THREE);
+    assertEquals(
+        Optional.of(Takeover.Source.OWN_DATA), source(12, false, note(2, 10, 1L, 2L, 3L), third));
+  }
+
+  @Test
+  void theTermOfDataThatWasSetAsideSaysNothingAboutTheVotersOfAnEarlierLog() {
+    log = new Takeover.Log(1, THREE, THREE);
+    StopNote second = new StopNote(2, 2, entry(2, 5), THREE);
+    StopNote third = new StopNote(3, 2, entry(2, 5), THREE);
+    assertEquals(
+        Optional.of(Takeover.Source.ARCHIVE),
+        source(12, false, second, third, note(4, 12, 4L, 5L), note(5, 12, 4L, 5L)));
   }
 
   @Test

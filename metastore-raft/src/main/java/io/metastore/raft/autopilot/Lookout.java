@@ -201,7 +201,7 @@ final class Lookout {
             .filter(member -> !member.getIsLearner())
             .map(Member::getID)
             .toList();
-    Takeover.Log log = new Takeover.Log(own.lastEntry().get().getTerm(), voters, next);
+    Takeover.Log log = new Takeover.Log(own.lastEntry().get(), voters, next);
     Takeover takeover = new Takeover(self, log, own.membership()::isRemoved, settings, found);
     if (archive != null && takeover.isDue()) {
       try {

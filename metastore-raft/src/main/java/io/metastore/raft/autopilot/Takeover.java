@@ -32,11 +32,11 @@ record Takeover(
   /**
    * What the log of a member shows.
    *
-   * @param term that of the last entry
+   * @param last its last entry
    * @param voters ids of the voters, both before and after a change that is under way
    * @param nextVoters only those after such a change
    */
-  record Log(long term, List<Long> voters, List<Long> nextVoters) {}
+  record Log(LastEntry last, List<Long> voters, List<Long> nextVoters) {}
 
   /**
    * What the archive shows.
@@ -89,7 +89,7 @@ record Takeover(
   private boolean leaveNoMajority(List<StopNote> notes, List<Long> voters) {
     long absent =
         notes.stream()
-            .filter(note -> note.term() < log.term())
+            .filter(note -> note.term() < log.last().getTerm())
             .map(StopNote::member)
             .filter(member -> voters.contains(member) && running().noneMatch(member::equals))
             .count();
@@ -103,6 +103,10 @@ record Takeover(
             .map(StopNote::end)
             .max(RecoveryOffer.LOG_ORDER)
             .filter(end -> !own || isLater(end));
+    // Data that were set aside may reach further than the log, and so may have had other voters.
+    if (latest.isEmpty() && RecoveryOffer.LOG_ORDER.compare(self.getLast(), log.last()) > 0) {
+      return false;
+    }
     List<Long> last =
         latest.isEmpty()
             ? log.voters()

@@ -337,7 +337,7 @@ final class ModelPod {
 
   private void takeOverIfDue(ModelCluster lost, ModelArchive archive, Survey found) {
     InstanceState self = state().build();
-    Takeover.Log log = new Takeover.Log(self.getLast().getTerm(), voters, voters);
+    Takeover.Log log = new Takeover.Log(self.getLast(), voters, voters);
     Takeover takeover = new Takeover(self, log, this::knowsAsRemoved, site.settings, found);
     ModelCluster last = Objects.requireNonNull(archive.cluster);
     ModelCluster ended = last.id > lost.id ? last : lost;

@@ -21,7 +21,7 @@ final class TakeoverTest {
 
   private final Survey found = new Survey(new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
   private AutoCluster settings = AutoCluster.of("test", List.of("peers:1"));
-  private Takeover.Log log = new Takeover.Log(TERM, THREE, THREE);
+  private Takeover.Log log = new Takeover.Log(entry(TERM, 10), THREE, THREE);
 
   private static InstanceState.Builder empty(String name) {
     return InstanceState.newBuilder().setName(name);
@@ -92,7 +92,7 @@ final class TakeoverTest {
   @Test
   void aVoterThatIsBeingRemovedWasNotNeededForTheElection() {
     List<Long> voters = List.of(1L, 2L, 3L, 4L);
-    log = new Takeover.Log(TERM, voters, THREE);
+    log = new Takeover.Log(entry(TERM, 10), voters, THREE);
     StopNote second = new StopNote(2, TERM - 1, entry(TERM - 1, 9), voters);
     StopNote removed = new StopNote(4, TERM - 1, entry(TERM - 1, 5), voters);
     assertEquals(
@@ -102,7 +102,7 @@ final class TakeoverTest {
 
   @Test
   void aVoterThatIsBeingRemovedMayHaveDecidedTheElection() {
-    log = new Takeover.Log(TERM, THREE, List.of(1L, 3L));
+    log = new Takeover.Log(entry(TERM, 10), THREE, List.of(1L, 3L));
     StopNote third = new StopNote(3, TERM - 1, entry(TERM - 1, 5), THREE);
     assertEquals(
         Optional.of(Takeover.Source.OWN_DATA), source(12, false, note(2, 10, 1L, 2L, 3L), third));
@@ -110,12 +110,19 @@ final class TakeoverTest {
 
   @Test
   void theTermOfDataThatWasSetAsideSaysNothingAboutTheVotersOfAnEarlierLog() {
-    log = new Takeover.Log(1, THREE, THREE);
+    log = new Takeover.Log(entry(1, 3), THREE, THREE);
     StopNote second = new StopNote(2, 2, entry(2, 5), THREE);
     StopNote third = new StopNote(3, 2, entry(2, 5), THREE);
     assertEquals(
         Optional.of(Takeover.Source.ARCHIVE),
         source(12, false, second, third, note(4, 12, 4L, 5L), note(5, 12, 4L, 5L)));
+  }
+
+  @Test
+  void theVotersOfAnEarlierLogDoNotStandForThoseOfDataThatWasSetAside() {
+    log = new Takeover.Log(entry(1, 3), List.of(2L), List.of(2L));
+    StopNote founder = new StopNote(2, 2, entry(2, 5), THREE);
+    assertEquals(Optional.empty(), source(12, false, founder), "later voters may have crashed");
   }
 
   @Test

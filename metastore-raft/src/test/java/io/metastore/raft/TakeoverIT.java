@@ -251,7 +251,7 @@ final class TakeoverIT {
 
         var refusal = assertThrows(MetastoreException.class, () -> all.open("a", brief));
 
-        assertTrue(refusal.getMessage().contains(claim), refusal::getMessage);
+        assertTrue(String.valueOf(refusal.getMessage()).contains(claim), refusal::toString);
       } finally {
         unaware.cancel(true);
       }

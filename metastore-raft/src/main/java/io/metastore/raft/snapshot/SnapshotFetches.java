@@ -129,6 +129,11 @@ final class SnapshotFetches {
     backoff.await();
     try {
       SnapshotInstaller.Installed installed = installer.fetch(from, fetch.indexMin);
+      if (installed.state().appliedTerm() == 0) {
+        // Such a snapshot has no last entry after which the log could continue.
+        installer.discard(installed);
+        throw new IOException("the leader has not applied its first command yet");
+      }
       backoff.succeeded();
       if (!fetch.snapshot.complete(installed)) {
         installer.discard(installed);

@@ -19,6 +19,8 @@ import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.SnapshotFile;
+import io.metastore.core.mvcc.StoreMeta;
+import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.Damage;
 import io.metastore.raft.Figures;
@@ -93,11 +95,18 @@ final class SnapshotTransferTest {
     WriteBatch batch = new WriteBatch();
     batch.put(Keyspace.META, KEY, new byte[VALUE_BYTES]);
     source.commit(batch);
+    setState(new StoreState(1, 1, 1, StoreState.NEVER_COMPACTED, 0, 0));
     snapshots =
         new StoreSnapshots(
             source, damage, engine, temp.resolve("snapshots"), StoreSnapshots.IDLE_MAX);
     folders = new StoreFolders(Files.createDirectories(temp.resolve("member")));
     Path unused = Files.createDirectories(folders.current());
+  }
+
+  private void setState(StoreState state) {
+    WriteBatch batch = new WriteBatch();
+    batch.put(Keyspace.META, StoreMeta.STATE_KEY, state.encoded());
+    source.commit(batch);
   }
 
   @AfterEach
@@ -262,7 +271,7 @@ final class SnapshotTransferTest {
   }
 
   @ParameterizedTest(name = "the next leader needs index {0}, the former one answers: {1}")
-  @CsvSource({"0, true, 1", "1, true, 2", "0, false, 2"})
+  @CsvSource({"1, true, 1", "2, true, 2", "1, false, 2"})
   void aTransferOutlastsItsLeaderIfThatHelps(long indexMin, boolean answers, int made)
       throws Exception {
     SnapshotFetches fetches = new SnapshotFetches(scope, false);
@@ -390,6 +399,19 @@ final class SnapshotTransferTest {
     assertTrue(scope.failure().isEmpty(), "the leader asks again");
     assertFalse(Files.exists(temp.resolve("member").resolve("store-2")));
     assertNothingCounts();
+  }
+
+  @Test
+  void aSnapshotFromBeforeTheLeadersFirstCommandIsFetchedAgain() throws Exception {
+    setState(StoreState.empty());
+    SnapshotFetches fetches = new SnapshotFetches(scope, false);
+    SnapshotInstaller installer = installer();
+    assertThrows(ExecutionException.class, fetches.start(installer, LEADER, 0)::get);
+    assertFalse(installer.hasStore());
+
+    setState(new StoreState(4, 1, 1, StoreState.NEVER_COMPACTED, 0, 0));
+    assertEquals(4, fetches.start(installer, LEADER, 0).get().appliedIndex());
+    installer.discard();
   }
 
   @Test

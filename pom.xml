@@ -5,7 +5,7 @@
 
   <groupId>io.metastore</groupId>
   <artifactId>metastore</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>MetaStore</name>
   <description>A replicated, strongly consistent key-value store for metadata that answers the etcd v3 API.</description>
@@ -131,7 +131,7 @@
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
-        <version>4.2.17.Final</version>
+        <version>4.2.22.Final</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -49,13 +49,16 @@ public enum ClusterVersion {
   V6(6, "0.5.0", 4, List.of()),
 
   /** RocksDB may keep large values in blob files, and instances note their stops in the archive. */
-  V7(7, "0.8.0", 4, List.of());
+  V7(7, "0.8.0", 4, List.of()),
+
+  /** Members prove a key of their cluster to each other. */
+  V8(8, "0.9.0", 4, List.of());
 
   /** The oldest version that this release supports. */
   public static final ClusterVersion OLDEST = V2;
 
   /** The newest version that this release supports, and that of a new cluster. */
-  public static final ClusterVersion NEWEST = V7;
+  public static final ClusterVersion NEWEST = V8;
 
   private final int number;
   private final String release;

@@ -90,7 +90,7 @@ final class BufferedStream implements ServedWatchStream {
    * Offers events to a synced watcher, which is parked if there is no room. Returns false if it is
    * no longer synced.
    */
-  boolean offerLive(Watcher watch, long from, long revision, List<Event> events, int charge) {
+  boolean offerLive(Watcher watch, long from, long through, List<Event> events, int charge) {
     lock.lock();
     try {
       if (watch.state != Watcher.State.SYNCED) {
@@ -101,7 +101,7 @@ final class BufferedStream implements ServedWatchStream {
         watches.park(watch);
         return false;
       }
-      enqueue(new Outgoing.Events(watch, Math.max(from, watch.next), revision, events, charge));
+      enqueue(new Outgoing.Events(watch, Math.max(from, watch.next), through, events, charge));
       return true;
     } finally {
       lock.unlock();
@@ -129,7 +129,7 @@ final class BufferedStream implements ServedWatchStream {
 
   /** Offers a lagging watcher all its events from one revision to another, possibly none. */
   CatchUpResult offerHistory(
-      Watcher watch, long from, long through, long revision, List<Event> events, int charge) {
+      Watcher watch, long from, long through, List<Event> events, int charge) {
     return underLock(
         () -> {
           if (watch.state != Watcher.State.LAGGING) {
@@ -143,7 +143,7 @@ final class BufferedStream implements ServedWatchStream {
               watches.park(watch);
               return CatchUpResult.GONE;
             }
-            enqueue(new Outgoing.Events(watch, from, revision, events, charge));
+            enqueue(new Outgoing.Events(watch, from, through, events, charge));
           }
           watch.advance(through);
           return CatchUpResult.ADVANCED;

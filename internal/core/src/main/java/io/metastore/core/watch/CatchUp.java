@@ -186,13 +186,7 @@ final class CatchUp {
     List<Event> events = behind.taken();
     CatchUpResult caught =
         watch.stream()
-            .offerHistory(
-                watch,
-                behind.at,
-                through,
-                view.revisionToRead(),
-                events,
-                matching.charge(events.size()));
+            .offerHistory(watch, behind.at, through, events, matching.charge(events.size()));
     switch (caught) {
       case ADVANCED -> {
         if (through >= view.revisionToRead()) {

@@ -112,7 +112,7 @@ final class Dispatcher {
     while (position < published.through()) {
       Matching matching = new Matching(synced);
       if (events.stream().allMatch(event -> add(matching, event))) {
-        offer(matching, published.through(), published.through());
+        offer(matching, published.through());
       }
     }
     recent.add(published.through(), events, published.bytes());
@@ -135,13 +135,13 @@ final class Dispatcher {
   }
 
   /** Offers the events after the position, up to a revision. */
-  private void offer(Matching matching, long through, long revision) {
+  private void offer(Matching matching, long through) {
     long from = position + 1;
     for (Subscriber subscriber : matching.touched()) {
       Watcher watch = subscriber.watch();
       List<Event> taken = watch.taken();
       int charge = matching.charge(taken.size());
-      if (!watch.stream().offerLive(watch, from, revision, taken, charge)) {
+      if (!watch.stream().offerLive(watch, from, through, taken, charge)) {
         unsync(watch);
       }
     }
@@ -198,7 +198,7 @@ final class Dispatcher {
         }
       }
     }
-    offer(matching, through, view.revisionToRead());
+    offer(matching, through);
   }
 
   private void lag(Watcher watch) {

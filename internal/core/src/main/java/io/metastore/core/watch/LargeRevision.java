@@ -84,14 +84,14 @@ final class LargeRevision implements Outgoing {
           bytes += Matching.heapBytes(message);
           if (bytes > bytesMax && !events.isEmpty()) {
             next = event.revision();
-            return new Outgoing.Fragment(watch.id(), view.revisionToRead(), events, false);
+            return new Outgoing.Fragment(watch.id(), revision(), events, false);
           }
           events.add(message);
         }
       }
     }
     complete = true;
-    return new Outgoing.Fragment(watch.id(), view.revisionToRead(), events, true);
+    return new Outgoing.Fragment(watch.id(), revision(), events, true);
   }
 
   private boolean isWanted(KeyEvent event) {

@@ -96,6 +96,8 @@ sealed interface Outgoing
    * Events of complete revisions.
    *
    * @param from the revision to which the watcher goes back if this response is dropped
+   * @param revision the revision up to which the watcher has all events afterwards. It is the one
+   *     in the header, because some clients resume behind the header's revision
    */
   record Events(Watcher watch, long from, long revision, List<Event> events, int charge)
       implements Outgoing {

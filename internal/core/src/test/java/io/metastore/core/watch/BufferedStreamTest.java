@@ -52,7 +52,7 @@ final class BufferedStreamTest {
   }
 
   private CatchUpResult offer(long from, long through) {
-    return stream.offerHistory(watch, from, through, through, EVENTS, 1000);
+    return stream.offerHistory(watch, from, through, EVENTS, 1000);
   }
 
   /** Makes the stream stalled, as if its client had taken nothing for a long time. */
@@ -70,7 +70,7 @@ final class BufferedStreamTest {
     assertEquals(CatchUpResult.MOVED, offer(6, 9));
     assertEquals(
         CatchUpResult.MOVED,
-        stream.offerHistory(watch, 6, 9, 9, List.of(), 0),
+        stream.offerHistory(watch, 6, 9, List.of(), 0),
         "an offer without events is refused too");
     assertEquals(2, stream.positionOf(watch));
   }
@@ -119,7 +119,7 @@ final class BufferedStreamTest {
   @Test
   void noNoticeOfProgressIsOlderThanTheHistoryThatAWatchHasRead() {
     client.go();
-    assertEquals(CatchUpResult.ADVANCED, stream.offerHistory(watch, 2, 5, 5, List.of(), 0));
+    assertEquals(CatchUpResult.ADVANCED, stream.offerHistory(watch, 2, 5, List.of(), 0));
     assertTrue(stream.sync(watch, 3, List.of(), 0));
     for (long position = 3; position <= 6; position++) {
       stream.reportProgressOfAll(position);
@@ -242,14 +242,14 @@ final class BufferedStreamTest {
   @Test
   void theFirstEntryHasRoomWhateverItsSize() {
     assertEquals(
-        CatchUpResult.ADVANCED, stream.offerHistory(watch, 2, 2, 2, EVENTS, Integer.MAX_VALUE / 2));
+        CatchUpResult.ADVANCED, stream.offerHistory(watch, 2, 2, EVENTS, Integer.MAX_VALUE / 2));
     assertEquals(CatchUpResult.GONE, offer(3, 3));
     assertEquals(Watcher.State.PARKED, watch.state);
   }
 
   @Test
   void anEndedStreamIsResumableAtItsFirstUnsentEvents() {
-    stream.offerHistory(watch, 2, 3, 3, List.of(), 0);
+    stream.offerHistory(watch, 2, 3, List.of(), 0);
     offer(4, 5);
     offer(6, 9);
     stream.end(ErrorCode.STOPPED);

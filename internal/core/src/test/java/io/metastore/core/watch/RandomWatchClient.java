@@ -41,6 +41,8 @@ final class RandomWatchClient {
     long from;
     // The last revision that the watch has received completely.
     long complete;
+    // The revision in the header of the last whole response.
+    long claimed;
 
     Seen(Watch asked, WatchCreateRequest request) {
       this.asked = asked;
@@ -172,6 +174,12 @@ final class RandomWatchClient {
     assertTrue(
         events.stream().allMatch(event -> event.revision() <= response.revision()),
         "an event is newer than the header");
+    assertTrue(
+        events.stream().allMatch(event -> event.revision() > seen.claimed),
+        "an earlier header has claimed the revision of an event");
+    if (!message.getFragment()) {
+      seen.claimed = response.revision();
+    }
     seen.add(response);
   }
 

@@ -504,8 +504,7 @@ final class WatchHubTest {
   }
 
   @Test
-  @DisplayName(
-      "50: a response with history has at most 1000 revisions, and the newest in its header")
+  @DisplayName("50: a response with history has at most 1000 revisions")
   void historyComesInBatches() {
     for (int i = 0; i < 2500; i++) {
       store.put("a", "");
@@ -513,9 +512,24 @@ final class WatchHubTest {
     client.create(key("a").setStartRevision(2));
     WatchResponse first = client.next();
     assertEquals(1000, first.getEventsCount());
-    assertEquals(2501, first.getHeader().getRevision());
+    assertEquals(1001, first.getHeader().getRevision());
     assertEquals(1000, client.next().getEventsCount());
     assertEquals(500, client.next().getEventsCount());
+  }
+
+  @Test
+  @DisplayName("50: a client that resumes behind the header of any response misses nothing")
+  void headerOfHistoryClaimsNoLaterRevision() {
+    for (int i = 0; i < 100; i++) {
+      store.put("a", "x".repeat(8000));
+    }
+    client.create(key("a").setStartRevision(2));
+    for (long next = 2; next <= 101; ) {
+      WatchResponse response = client.next();
+      assertEquals(next, response.getEvents(0).getKv().getModRevision());
+      next += response.getEventsCount();
+      assertEquals(next - 1, response.getHeader().getRevision());
+    }
   }
 
   @Test

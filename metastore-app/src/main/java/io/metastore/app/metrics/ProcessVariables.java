@@ -9,11 +9,11 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Variables of this process as JSON, with the names of Go's package expvar, which etcd uses. Of
- * Go's memory statistics it has those that a JVM has too.
+ * Go's memory statistics it has those that a JVM has too. Everybody may read them, so the command
+ * line is left out: it may contain secrets.
  */
 public final class ProcessVariables {
   private ProcessVariables() {}
@@ -28,7 +28,6 @@ public final class ProcessVariables {
     long heapUsed = memory.getHeapMemoryUsage().getUsed();
     long heapSize = memory.getHeapMemoryUsage().getCommitted();
     List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
-    JsonText.writeStrings(json, "cmdline", commandLine(ProcessHandle.current().info()));
     json.writeNumberField("file_descriptor_limit", DescriptorShares.ofProcess().limit());
     json.writeObjectFieldStart("memstats");
     json.writeNumberField("Alloc", heapUsed);
@@ -42,10 +41,5 @@ public final class ProcessVariables {
         TimeUnit.MILLISECONDS.toNanos(
             collectors.stream().mapToLong(GarbageCollectorMXBean::getCollectionTime).sum()));
     json.writeEndObject();
-  }
-
-  private static List<String> commandLine(ProcessHandle.Info info) {
-    return Stream.concat(info.command().stream(), info.arguments().stream().flatMap(Stream::of))
-        .toList();
   }
 }

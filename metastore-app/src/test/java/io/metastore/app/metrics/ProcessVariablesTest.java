@@ -6,11 +6,11 @@ import org.junit.jupiter.api.Test;
 
 final class ProcessVariablesTest {
   @Test
-  void variablesHaveTheNamesOfGo() {
+  void variablesHaveTheNamesOfGoAndNoCommandLine() {
     String json = ProcessVariables.json();
     assertTrue(
         json.matches(
-            "\\{\"cmdline\":\\[.*\\],\"file_descriptor_limit\":[1-9]\\d*,\"memstats\":\\{"
+            "\\{\"file_descriptor_limit\":[1-9]\\d*,\"memstats\":\\{"
                 + "\"Alloc\":[1-9]\\d*,\"Sys\":[1-9]\\d*,\"HeapAlloc\":[1-9]\\d*,"
                 + "\"HeapSys\":[1-9]\\d*,\"NumGC\":\\d+,\"PauseTotalNs\":\\d+\\}\\}\n"),
         json);

@@ -11,10 +11,6 @@ auto-compaction-retention: 24h
 listen-client-urls: http://127.0.0.1:2379
 listen-peer-urls: http://127.0.0.1:2380
 
-# Keeps web pages in a browser on this machine away from the data. Add each host that clients call by HTTP without TLS.
-cors: http://127.0.0.1:2379
-host-whitelist: 127.0.0.1,localhost
-
 # A member of a cluster. Set these before the first start on an empty data directory.
 # name: a
 # initial-advertise-peer-urls: https://a.example.org:2380

@@ -61,9 +61,7 @@ final class ExhaustionIT {
   void descriptorsForLogAndEngineAreNotTakenByClients() throws Exception {
     List<String> fewFiles = List.of("sh", "-c", "ulimit -n 256; exec \"$@\"", "sh");
     List<Socket> idle = new ArrayList<>();
-    try (ServerProcess server =
-            ServerProcess.launch(
-                fewFiles, folder, FreePorts.next(), Map.of(), "--cors=http://localhost");
+    try (ServerProcess server = ServerProcess.launch(fewFiles, folder, FreePorts.next(), Map.of());
         TestClient client = TestClient.of(server)) {
       server.awaitServing();
       client.put("a", "1");

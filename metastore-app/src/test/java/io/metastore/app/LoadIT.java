@@ -54,8 +54,7 @@ final class LoadIT {
   @ValueSource(strings = {"memory", "rocksdb"})
   void twoSignalsUnderLoadEndItCleanly(String engine) throws Exception {
     Path acked = folder.resolve("acked");
-    try (ServerProcess server =
-        ServerProcess.start(folder, "--storage=" + engine, "--cors=http://localhost")) {
+    try (ServerProcess server = ServerProcess.start(folder, "--storage=" + engine)) {
       Future<Command> load = load(server, acked);
       awaitAcked(acked, load);
       server.terminate();

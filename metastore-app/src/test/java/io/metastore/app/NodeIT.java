@@ -186,7 +186,7 @@ final class NodeIT {
 
   @Test
   void twoSignalsEndItCleanly() throws Exception {
-    try (ServerProcess server = ServerProcess.start(folder, "--cors=http://localhost")) {
+    try (ServerProcess server = ServerProcess.start(folder)) {
       assertEquals("OK", etcdctl(server, "put", "a", "b"));
       server.terminate();
       server.terminate();

@@ -20,7 +20,7 @@ final class PluginIT {
     new PluginJar(folder.resolve("work")).engine(plugins.resolve("güt/größe.jar"), "good", "tape");
     Path broken = Files.createDirectory(plugins.resolve("broken"));
     Files.writeString(broken.resolve("broken.jar"), "no zip");
-    String[] flags = {"--plugins-dir=" + plugins, "--storage=tape", "--cors=http://localhost"};
+    String[] flags = {"--plugins-dir=" + plugins, "--storage=tape"};
     try (ServerProcess server = ServerProcess.start(folder, flags);
         TestClient client = TestClient.of(server)) {
       assertTrue(server.output().contains("(tape engine)"), server.output());

@@ -76,12 +76,7 @@ final class SettingsIT {
             "ETCD_STORAGE", "rocksdb",
             "METASTORE_STORAGE", "memory");
     try (ServerProcess server =
-            ServerProcess.start(
-                folder,
-                environment,
-                "--config-file=" + file,
-                "--name=flag",
-                "--cors=http://localhost");
+            ServerProcess.start(folder, environment, "--config-file=" + file, "--name=flag");
         TestClient client = TestClient.of(server)) {
       assertTrue(server.output().contains("is serving as flag,"), server.output());
       assertTrue(server.output().contains("(memory engine)"), server.output());

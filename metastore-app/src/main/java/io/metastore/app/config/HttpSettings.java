@@ -32,17 +32,19 @@ final class HttpSettings {
           "host-whitelist",
           HTTP,
           "hosts",
-          "*",
+          "",
           names(),
-          "Names and addresses by which clients may call this server without TLS; * for all.");
+          "The only names and addresses by which clients may call this server without TLS."
+              + " Default: any for programs, and known ones for browsers");
   static final Setting<Set<String>> CORS =
       new Setting<>(
           "cors",
           HTTP,
           "origins",
-          "*",
+          "",
           names(),
-          "Origins of web pages that may read responses, such as https://example.org; * for all.");
+          "Origins of other web pages that may call this server, such as https://example.org;"
+              + " * for all. Default: none");
 
   static final List<Setting<?>> ALL =
       List.of(LISTEN_CLIENT_HTTP_URLS, ENABLE_GRPC_GATEWAY, ENABLE_CONSOLE, HOST_WHITELIST, CORS);
@@ -56,6 +58,7 @@ final class HttpSettings {
   static HttpOptions options(Resolution found, List<URI> urls) throws ConfigException {
     boolean data = found.get(ENABLE_GRPC_GATEWAY);
     boolean console = found.get(ENABLE_CONSOLE);
-    return new HttpOptions(urls, data, data && console, found.get(HOST_WHITELIST), found.get(CORS));
+    return new HttpOptions(
+        urls, data, data && console, found.get(HOST_WHITELIST), found.get(CORS), Set.of());
   }
 }

@@ -1,97 +1,126 @@
 package io.metastore.app.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.util.NetUtil;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Filter of requests that a browser sends for a page of another origin. Thread-safe.
+ * Filter that keeps foreign web pages away from a port. Thread-safe.
  *
  * <p>Any page may tell a browser to call any server that its user can reach, for example one on the
- * user's own machine. The browser names the host that it believes to call, and the origin of the
- * page:
+ * user's own machine. Two rules prevent that, and neither concerns other programs (ADR 103):
  *
  * <ul>
- *   <li>A page can make its own host's name point to this server (DNS rebinding), so requests for
- *       unknown hosts are refused. With TLS this is not possible, because the certificate would not
- *       fit.
- *   <li>A browser shows a response to a page only if this server allows the page's origin. But it
- *       sends forms and opens WebSockets without asking, so those of other origins are refused
- *       here. etcd refuses only the WebSockets.
+ *   <li>A request for a page of another origin is refused, unless the operator has listed that
+ *       origin.
+ *   <li>A page can make its own host's name point to this server (DNS rebinding), and then has the
+ *       same origin. So without TLS, a browser may only use an address or a known name.
  * </ul>
- *
- * <p>Source: etcd {@code embed/serve.go}, accessController.
  */
 public final class AccessRules implements Endpoint {
   /** Stands for all hosts or origins. */
   public static final String ANY = "*";
 
-  private static final Set<String> READS = Set.of("GET", "HEAD");
+  private static final String CORS = "--cors of the server";
 
   private final Endpoint next;
   private final Set<String> hosts;
   private final Set<String> origins;
+  private final Set<String> knownNames;
 
   /**
    * Creates a filter.
    *
-   * @param hosts names and addresses by which clients may call this server without TLS
-   * @param origins origins of pages that may read responses, such as {@code https://example.org}
+   * @param hosts the only names and addresses by which any client may call this server without TLS;
+   *     empty for no such limit
+   * @param origins other origins whose pages may call, such as {@code https://example.org}
+   * @param names further names by which browsers may call this server without TLS
    * @param next answers the permitted requests
    */
-  public AccessRules(Set<String> hosts, Set<String> origins, Endpoint next) {
-    this.hosts = lowerCase(hosts);
-    this.origins = lowerCase(origins);
+  public AccessRules(Set<String> hosts, Set<String> origins, Set<String> names, Endpoint next) {
+    this.hosts = lowerCase(hosts.stream());
+    this.origins = lowerCase(origins.stream());
+    Stream<String> ofOrigins = origins.stream().map(url -> hostname(url.replaceFirst(".*//", "")));
+    this.knownNames =
+        lowerCase(Stream.concat(Stream.concat(hosts.stream(), names.stream()), ofOrigins));
     this.next = next;
   }
 
-  private static Set<String> lowerCase(Set<String> names) {
-    return names.stream()
-        .map(name -> name.toLowerCase(Locale.ROOT))
-        .collect(Collectors.toUnmodifiableSet());
+  private static Set<String> lowerCase(Stream<String> names) {
+    return names.map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toUnmodifiableSet());
   }
 
-  private static boolean permits(Set<String> names, String name) {
-    return names.isEmpty() || names.contains(ANY) || names.contains(name.toLowerCase(Locale.ROOT));
+  private static boolean lists(Set<String> names, String name) {
+    return names.contains(ANY) || names.contains(name.toLowerCase(Locale.ROOT));
   }
 
   @Override
   public void serve(HttpExchange exchange) {
     HttpCall call = exchange.call();
     String host = hostname(call.header(HttpHeaderNames.HOST));
-    if (call.client().tls().isEmpty() && !permits(hosts, host)) {
+    String origin = call.header(HttpHeaderNames.ORIGIN);
+    if (call.client().tls().isEmpty() && !hosts.isEmpty() && !lists(hosts, host)) {
       exchange.reply(
           HttpReply.text(
               421,
               "the host of this request, \""
                   + host
                   + "\", is not in --host-whitelist of the server; add it there, or use TLS"));
-      return;
-    }
-    String origin = call.header(HttpHeaderNames.ORIGIN);
-    boolean permitted = permits(origins, origin);
-    if (permitted) {
-      boolean any = permits(origins, ANY);
-      exchange.addHeader(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, any ? ANY : origin);
-      exchange.addHeader(
-          HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS, "POST, GET, OPTIONS, PUT, DELETE");
-      exchange.addHeader(
-          HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS, "accept, content-type, authorization, *");
-      // Such as ETag. The star means all headers, because no page may send the user's secrets.
-      exchange.addHeader(HttpHeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS, ANY);
-    }
-    if (call.method().equals("OPTIONS")) {
-      exchange.reply(HttpReply.empty(200));
-    } else if (!permitted
-        && !origin.isEmpty()
-        && !origin.endsWith("://" + call.header(HttpHeaderNames.HOST))
-        && (exchange.asksForWebSocket() || !READS.contains(call.method()))) {
+    } else if (lists(origins, origin)) {
+      share(exchange, origins.contains(ANY) ? ANY : origin);
+      pass(exchange);
+    } else if (BrowserRequests.isOfForeignPage(exchange)) {
+      String listed = origin.isEmpty() ? "its origin" : origin;
       exchange.reply(
-          HttpReply.text(403, "the origin " + origin + " is not in --cors of the server"));
+          HttpReply.text(
+              403,
+              "a web page of another origin may not call; to allow it, add %s to %s"
+                  .formatted(listed, CORS)));
+    } else if (!BrowserRequests.isOfBrowser(call)) {
+      pass(exchange);
+    } else if (BrowserRequests.hasVerifiedHost(call) || isKnown(host)) {
+      // Over plain HTTP, the request for a foreign page's script or frame looks like one of ours.
+      exchange.addHeader("cross-origin-resource-policy", "same-origin");
+      exchange.addHeader(HttpHeaderNames.X_FRAME_OPTIONS, "DENY");
+      pass(exchange);
+    } else {
+      exchange.reply(
+          HttpReply.text(
+              421,
+              ("the name \"%s\" could be that of a foreign web page (DNS rebinding);"
+                      + " use the IP address, or add http://%s to %s")
+                  .formatted(host, call.header(HttpHeaderNames.HOST), CORS)));
+    }
+  }
+
+  private void pass(HttpExchange exchange) {
+    if (exchange.call().method().equals("OPTIONS")) {
+      exchange.reply(HttpReply.empty(200));
     } else {
       next.serve(exchange);
     }
+  }
+
+  /** Tells the browser that the pages of an origin may read the response. */
+  private static void share(HttpExchange exchange, String origin) {
+    exchange.addHeader(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, origin);
+    exchange.addHeader(
+        HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS, "POST, GET, OPTIONS, PUT, DELETE");
+    exchange.addHeader(
+        HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS, "accept, content-type, authorization, *");
+    // Such as ETag. The star means all headers, because no page may send the user's secrets.
+    exchange.addHeader(HttpHeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS, ANY);
+  }
+
+  /** Returns true if no stranger's DNS server decides where a host is. */
+  private boolean isKnown(String host) {
+    return NetUtil.isValidIpV4Address(host)
+        || NetUtil.isValidIpV6Address(host)
+        || host.equalsIgnoreCase("localhost")
+        || lists(knownNames, host);
   }
 
   /** Returns the host of a header without the port, and an IPv6 address without its brackets. */

@@ -236,7 +236,7 @@ public final class HttpExchange {
       all.set(HttpHeaderNames.CONTENT_TYPE, contentType);
       all.set("x-content-type-options", "nosniff");
     }
-    all.add(headers);
+    all.setAll(headers);
   }
 
   /** Ends the exchange when the last part of the response is sent, or cannot be sent. */

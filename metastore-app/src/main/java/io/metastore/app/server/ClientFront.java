@@ -50,6 +50,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -193,10 +194,10 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       int textBytesMax = JSON_BYTES_PER_BYTE * messageBytesMax;
       Workers workers = new Workers(timer, limits.requestTimeout(), memory);
       all.putAll(data(definitions, addresses.clients(), limits, textBytesMax, workers, timer));
-      AccessRules rules =
-          new AccessRules(limits.http().hosts(), limits.http().origins(), new Router(all));
+      HttpOptions http = limits.http();
+      Endpoint rules = new AccessRules(http.hosts(), http.origins(), http.names(), new Router(all));
       HttpPort metrics =
-          HttpPort.open(addresses.scrapers(), new HttpConnections(new Router(watched)));
+          HttpPort.open(addresses.scrapers(), new HttpConnections(scraping(http, watched)));
       undo.addFirst(() -> metrics.close(Duration.ZERO));
       if (node.auth().state().enabled()) {
         prepared.join(); // clients log in as soon as the port is open
@@ -226,6 +227,11 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       undo.forEach(Runnable::run);
       throw e;
     }
+  }
+
+  /** Guards the port for metrics. As in etcd, probes and scrapers may call it by any name. */
+  private static Endpoint scraping(HttpOptions http, Map<String, Endpoint> endpoints) {
+    return new AccessRules(Set.of(), http.origins(), http.names(), new Router(endpoints));
   }
 
   /** Creates the spreader, and adds its figures and the server's metrics to the member's report. */

@@ -47,8 +47,9 @@ public final class EmbeddedFrontEnd implements FrontEndProvider {
       throws StartException {
     MemberMonitor own = (MemberMonitor) monitor;
     PortAddresses addresses = addresses(port, own.certificates());
+    HttpOptions http = HttpOptions.defaults().withNames(List.of(port.address().getHostString()));
     try {
-      return open(node, own, addresses, electionTimeout, requestTimeout);
+      return open(node, own, addresses, http, electionTimeout, requestTimeout);
     } catch (StartException | RuntimeException | Error e) {
       addresses.security().ifPresent(PortSecurity::close);
       throw e;
@@ -91,6 +92,7 @@ public final class EmbeddedFrontEnd implements FrontEndProvider {
       Node node,
       MemberMonitor monitor,
       PortAddresses addresses,
+      HttpOptions http,
       Duration electionTimeout,
       Duration requestTimeout)
       throws StartException {
@@ -105,7 +107,7 @@ public final class EmbeddedFrontEnd implements FrontEndProvider {
             ClientFront.DRAIN,
             node.requestBytesMax(),
             ConnectionLimits.defaults(),
-            HttpOptions.defaults()),
+            http),
         AuthOptions.defaults(),
         /* root= */ null);
   }

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -198,7 +199,14 @@ public final class Server implements AutoCloseable {
         drain,
         config.tuning().limits().requestBytesMax(),
         config.service().connections(),
-        config.service().http());
+        config.service().http().withNames(hostNames(config.member())));
+  }
+
+  private static List<String> hostNames(ServerConfig.MemberSettings member) {
+    return Stream.of(member.advertiseClientUrls(), member.advertisePeerUrls())
+        .flatMap(List::stream)
+        .flatMap(url -> Stream.ofNullable(url.getHost()))
+        .toList();
   }
 
   /** Logs the memory budget, that the ports are open, and later that the member is ready. */
@@ -254,7 +262,7 @@ public final class Server implements AutoCloseable {
           .addKeyValue("name", name)
           .log(
               "every web page in a browser that reaches this member can read and change all data;"
-                  + " set --cors and --host-whitelist, or enable authentication");
+                  + " replace the * in --cors with the origins that you trust");
     }
   }
 

@@ -62,9 +62,9 @@ final class ConsoleIT {
 
   @Test
   void withoutTlsAndAuthentication() throws Exception {
-    start("http", name -> name.equals("n2") ? List.of("--cors=http://localhost") : List.of());
-    assertTrue(members.get(0).errors().contains(WARNING));
-    assertFalse(members.get(1).errors().contains(WARNING));
+    start("http", name -> name.equals("n2") ? List.of("--cors=*") : List.of());
+    assertFalse(members.get(0).errors().contains(WARNING));
+    assertTrue(members.get(1).errors().contains(WARNING));
     run("formats.test.js");
     run("open.test.js");
   }

@@ -12,14 +12,21 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class AccessRulesTest {
   private static final String ORIGIN = "origin: https://good.example\r\n";
+  private static final String SOCKET =
+      "connection: upgrade|upgrade: websocket|sec-websocket-version: 13|sec-websocket-key: eA==";
 
   private static String answer(Set<String> hosts, Set<String> origins, String request) {
     EmbeddedChannel channel = new EmbeddedChannel();
     new HttpConnections(
-            new AccessRules(hosts, origins, exchange -> exchange.reply(HttpReply.text(200, "ok"))))
+            new AccessRules(
+                hosts,
+                origins,
+                Set.of("own.example"),
+                exchange -> exchange.reply(HttpReply.text(200, "ok"))))
         .configure(channel.pipeline());
     channel.writeInbound(Unpooled.copiedBuffer(request + "\r\n", StandardCharsets.US_ASCII));
     channel.runPendingTasks();
@@ -48,7 +55,7 @@ final class AccessRulesTest {
   }
 
   @Test
-  void everyHostAndOriginIsPermittedByDefault() {
+  void aStarPermitsEveryHostAndOrigin() {
     String response = answer(Set.of("*"), Set.of("*"), "GET / HTTP/1.1\r\nhost: x\r\n" + ORIGIN);
     assertTrue(response.startsWith("HTTP/1.1 200 "), response);
     assertTrue(response.contains("access-control-allow-origin: *\r\n"), response);
@@ -60,13 +67,14 @@ final class AccessRulesTest {
     String good = answer(Set.of("https://good.example"), request);
     assertTrue(good.contains("access-control-allow-origin: https://good.example\r\n"), good);
     String other = answer(Set.of("https://other.example"), request);
-    assertTrue(other.startsWith("HTTP/1.1 200 "), other);
+    assertTrue(other.startsWith("HTTP/1.1 403 "), other);
     assertFalse(other.contains("access-control"), other);
   }
 
   @Test
   void aBrowserMayAskFirst() {
-    String response = answer(Set.of(), "OPTIONS /any HTTP/1.1\r\nhost: x\r\n" + ORIGIN);
+    String response =
+        answer(Set.of("https://good.example"), "OPTIONS /any HTTP/1.1\r\nhost: x\r\n" + ORIGIN);
     assertTrue(response.startsWith("HTTP/1.1 200 "), response);
     assertTrue(response.contains("access-control-allow-methods: POST, GET"), response);
   }
@@ -81,19 +89,96 @@ final class AccessRulesTest {
     assertTrue(answer(origins, other).startsWith("HTTP/1.1 403 "));
   }
 
+  /** Sends a request to a port with default rules. A bar separates the headers. */
+  private static String byDefault(String method, String host, String headers) {
+    String lines =
+        headers
+            .replace("BROWSER", "user-agent: Mozilla/5.0|accept-language: en")
+            .replace("SOCKET", SOCKET)
+            .replace("|", "\r\n");
+    return answer(Set.of(), method + " / HTTP/1.1\r\nhost: " + host + "\r\n" + lines + "\r\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      textBlock =
+          """
+          GET     ; 127.0.0.1:2379 ; BROWSER|origin: http://page.example|sec-fetch-site: cross-site
+          GET     ; localhost:2379 ; BROWSER|sec-fetch-site: same-site|sec-fetch-dest: script
+          GET     ; localhost:2379 ; BROWSER|sec-fetch-site: cross-site|sec-fetch-dest: iframe
+          POST    ; localhost:2379 ; BROWSER|sec-fetch-site: cross-site|sec-fetch-dest: document
+          GET     ; 10.0.0.1:2379  ; BROWSER|origin: http://10.0.0.1:8080
+          OPTIONS ; 10.0.0.1:2379  ; BROWSER|origin: http://page.example
+          POST    ; 10.0.0.1:2379  ; BROWSER|origin: null
+          GET     ; 10.0.0.1:2379  ; BROWSER|SOCKET|origin: https://page.example
+          GET     ; 10.0.0.1:2379  ; user-agent: curl|accept-language: en|SOCKET|origin: null
+          """)
+  void foreignPagesAreRefusedByDefault(String method, String host, String headers) {
+    String response = byDefault(method, host, headers);
+    assertTrue(response.startsWith("HTTP/1.1 403 ") && response.contains("--cors"), response);
+    assertFalse(response.contains("access-control"), response);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      textBlock =
+          """
+          GET ; page.example:2379      ; user-agent: Mozilla/5.0
+          GET ; 127.0.0.1.page.example ; BROWSER
+          PUT ; page.example:2379      ; BROWSER|origin: http://page.example:2379
+          GET ; page.example:2379      ; BROWSER|SOCKET|origin: http://page.example:2379
+          GET ; page.example:2379      ; user-agent: node|accept-language:|accept-encoding: identity
+          """)
+  void reboundNamesAreRefusedByDefault(String method, String host, String headers) {
+    String response = byDefault(method, host, headers);
+    assertTrue(response.startsWith("HTTP/1.1 421 "), response);
+    assertTrue(response.contains("add http://" + host + " to --cors"), response);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      textBlock =
+          """
+          PUT ; localhost:8080   ; BROWSER|origin: http://localhost:8080
+          PUT ; [::1]:2379       ; BROWSER|origin: http://[::1]:2379
+          PUT ; OWN.example:2379 ; BROWSER|origin: http://OWN.example:2379
+          GET ; 10.0.0.1:2379    ; BROWSER
+          PUT ; upstream         ; BROWSER|origin: https://proxy.example|sec-fetch-site: same-origin
+          GET ; proxy.example    ; BROWSER|SOCKET|origin: https://proxy.example
+          GET ; proxy.example    ; BROWSER|sec-fetch-site: none
+          GET ; proxy.example    ; BROWSER|sec-fetch-site: cross-site|sec-fetch-dest: document
+          """)
+  void ownPagesAreServedButCannotBeEmbedded(String method, String host, String headers) {
+    String response = byDefault(method, host, headers);
+    assertTrue(response.startsWith("HTTP/1.1 200 "), response);
+    assertTrue(response.contains("cross-origin-resource-policy: same-origin\r\n"), response);
+    assertTrue(response.contains("x-frame-options: DENY\r\n"), response);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "user-agent: curl/8.5.0",
+        "user-agent: node|accept-language: *|sec-fetch-mode: cors|accept-encoding: gzip, deflate",
+        "user-agent: Deno/2.1.4|accept-language: *|accept-encoding: gzip,br",
+        "user-agent: Mozilla/5.0 (Windows NT; Windows NT 10.0; en-US) WindowsPowerShell/5.1",
+        "SOCKET|origin: http://proxy.example:2379",
+        "SOCKET|origin: http://localhost/|user-agent: Go-http-client/1.1"
+      })
+  void programsMayUseAnyName(String headers) {
+    String response = byDefault("GET", "any.example:2379", headers);
+    assertTrue(response.startsWith("HTTP/1.1 200 "), response);
+  }
+
   @Test
-  void aWebSocketOfAnotherOriginIsRefused() {
-    String request =
-        """
-        GET / HTTP/1.1\r
-        host: x\r
-        connection: upgrade\r
-        upgrade: websocket\r
-        sec-websocket-version: 13\r
-        sec-websocket-key: eA==\r
-        """;
-    Set<String> origins = Set.of("https://other.example");
-    assertTrue(answer(origins, request + ORIGIN).startsWith("HTTP/1.1 403 "));
-    assertTrue(answer(origins, request).startsWith("HTTP/1.1 200 "), "not from a browser");
+  void aListedOriginMayUseAnyNameAndMakesItsOwnKnown() {
+    Set<String> origins = Set.of("https://good.example", "http://db.example:2379");
+    String browser = "GET / HTTP/1.1\r\nuser-agent: Mozilla/5.0\r\nhost: ";
+    assertTrue(answer(origins, browser + "x\r\n" + ORIGIN).startsWith("HTTP/1.1 200 "));
+    assertTrue(answer(origins, browser + "db.example:2379\r\n").startsWith("HTTP/1.1 200 "));
+    assertTrue(answer(origins, browser + "x\r\n").startsWith("HTTP/1.1 421 "));
   }
 }

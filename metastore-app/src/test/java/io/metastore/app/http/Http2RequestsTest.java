@@ -67,7 +67,7 @@ final class Http2RequestsTest {
             PortAddresses.plain(
                 "test", new InetSocketAddress(InetAddress.getLoopbackAddress(), number)),
             new HttpConnections(
-                new AccessRules(Set.of("x"), Set.of("https://good.example"), router),
+                new AccessRules(Set.of("x"), Set.of("https://good.example"), Set.of(), router),
                 BODY_BYTES_MAX,
                 MEMORY_BYTES,
                 arrivalMax));

@@ -27,10 +27,6 @@ final class OpenApiTest {
   /** Headers of HTTP itself, which the document does not repeat. */
   private static final Set<String> GENERAL =
       Set.of(
-          "access-control-allow-headers",
-          "access-control-allow-methods",
-          "access-control-allow-origin",
-          "access-control-expose-headers",
           "cache-control",
           "connection",
           "content-length",

@@ -231,11 +231,20 @@ final class TlsIT {
       }
       // A browser sends the user's certificate for any page.
       String foreign = http(root, "/kv/user", "--header", "Origin: https://evil.example");
-      assertTrue(foreign.contains("401"), foreign);
+      assertTrue(foreign.contains("403"), foreign);
       for (String site : List.of("cross-site", "same-site", "same-origin", "none")) {
         String answer = http(root, "/kv/user", "--header", "Sec-Fetch-Site: " + site);
-        assertTrue(site.endsWith("-site") ? answer.contains("401") : answer.equals("0 1"), answer);
+        assertTrue(site.endsWith("-site") ? answer.contains("403") : answer.equals("0 1"), answer);
       }
+      String linked =
+          http(
+              root,
+              "/kv/user",
+              "--header",
+              "Sec-Fetch-Site: cross-site",
+              "--header",
+              "Sec-Fetch-Dest: document");
+      assertTrue(linked.contains("401"), linked);
     } finally {
       assertEquals("0 Authentication Disabled", etcdctl(root, "auth", "disable"));
     }

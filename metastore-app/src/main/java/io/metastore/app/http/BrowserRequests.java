@@ -1,0 +1,63 @@
+package io.metastore.app.http;
+
+import io.netty.handler.codec.http.HttpHeaderNames;
+
+/**
+ * What the headers of a request say about the web page that has caused it (ADR 103).
+ *
+ * <p>A page can neither set nor remove {@code Origin}, {@code Host}, {@code Accept-Encoding} and
+ * {@code Sec-Fetch-*}. But a browser sends {@code Sec-Fetch-*} only to {@code https} and to its own
+ * machine, and Chromium never for a WebSocket.
+ */
+final class BrowserRequests {
+  private static final String SITE = "sec-fetch-site";
+  private static final String MODE = "sec-fetch-mode";
+
+  private BrowserRequests() {}
+
+  /** Returns true if a request comes from a browser, even if a page has tried to hide that. */
+  static boolean isOfBrowser(HttpCall call) {
+    String agent = call.header(HttpHeaderNames.USER_AGENT);
+    if (call.headers().contains(SITE)
+        || (agent.startsWith("Mozilla/") && !agent.contains("PowerShell/"))) {
+      return true;
+    }
+    // Firefox lets a page replace the user agent and the languages, but not remove them. Node's
+    // fetch also names languages, with a mode. Deno's offers Brotli, which browsers do only where
+    // they send the site.
+    return call.headers().contains(HttpHeaderNames.ACCEPT_LANGUAGE)
+        && !call.headers().contains(MODE)
+        && !call.header(HttpHeaderNames.ACCEPT_ENCODING).contains("br");
+  }
+
+  /** Returns true if a page of another origin has caused a request. */
+  static boolean isOfForeignPage(HttpExchange exchange) {
+    HttpCall call = exchange.call();
+    String origin = call.header(HttpHeaderNames.ORIGIN);
+    return switch (call.header(SITE)) {
+      // The browser's word also holds behind a proxy that replaces the host.
+      case "same-origin", "none" -> false;
+      // Libraries for WebSockets make up an origin.
+      case "" ->
+          !origin.isEmpty()
+              && !origin.endsWith("://" + call.header(HttpHeaderNames.HOST))
+              && (!exchange.asksForWebSocket() || isOfBrowser(call));
+      default -> !followsLink(call);
+    };
+  }
+
+  /** Returns true if the response replaces the page in its tab, so that only the user sees it. */
+  private static boolean followsLink(HttpCall call) {
+    return call.method().equals("GET") && call.header("sec-fetch-dest").equals("document");
+  }
+
+  /**
+   * Returns true if the browser has checked a certificate for the host, ours or that of a proxy, or
+   * calls its own machine. Then no stranger has chosen the host's address.
+   */
+  static boolean hasVerifiedHost(HttpCall call) {
+    return call.client().tls().isPresent()
+        || call.headers().contains(SITE)
+        || call.header(HttpHeaderNames.ORIGIN).startsWith("https://");
+  }
+}

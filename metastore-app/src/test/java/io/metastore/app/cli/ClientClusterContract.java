@@ -91,7 +91,7 @@ abstract class ClientClusterContract extends ClientKeysContract {
     run("member promote new").failed(ExitCodes.NOT_FOUND, "there is no member");
     run("member move-leader " + Long.toHexString(store.status().member().id())).ok();
 
-    raiseAlarm();
+    raiseAlarm(AlarmType.NOSPACE, store.status().member().id());
     try {
       Ended critical = run("status --json");
       assertEquals(2, critical.exitCode(), critical::toString);
@@ -144,15 +144,15 @@ abstract class ClientClusterContract extends ClientKeysContract {
         .id();
   }
 
-  private void raiseAlarm() throws Exception {
+  final void raiseAlarm(AlarmType kind, long id) throws Exception {
     try (RemoteMember member =
         RemoteMember.open(URI.create(endpoint), ConnectOptions.to(endpoint))) {
       member.call(
           Call.ALARM,
           AlarmRequest.newBuilder()
               .setAction(AlarmRequest.AlarmAction.ACTIVATE)
-              .setAlarm(AlarmType.NOSPACE)
-              .setMemberID(store.status().member().id())
+              .setAlarm(kind)
+              .setMemberID(id)
               .build(),
           Duration.ofMinutes(2));
     }

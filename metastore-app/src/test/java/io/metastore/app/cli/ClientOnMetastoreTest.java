@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.Alarm;
 import io.metastore.api.Bytes;
 import io.metastore.api.Delete;
 import io.metastore.api.Keys;
@@ -12,6 +13,8 @@ import io.metastore.api.Watch;
 import io.metastore.api.WatchOptions;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.differential.OurNode;
+import io.metastore.core.message.AlarmType;
+import io.metastore.protocol.FenceAlarm;
 import io.metastore.protocol.history.BatchedWrites;
 import io.metastore.protocol.history.BatchedWrites.Write;
 import io.metastore.protocol.history.PrefixChanges;
@@ -250,6 +253,20 @@ final class ClientOnMetastoreTest extends ClientClusterContract {
         .run("import -")
         .failed(0, "standard input:2: has no value");
     assertEquals(Bytes.EMPTY, store.get("/bare/b").orElseThrow().value());
+  }
+
+  @Test
+  void disarmKeepsTheFenceOfAMigration() throws Exception {
+    raiseAlarm(AlarmType.NOSPACE, store.status().member().id());
+    raiseAlarm(AlarmType.CORRUPT, FenceAlarm.ID);
+    try {
+      run("alarm disarm").failed(ExitCodes.FAILED, "add --corrupt");
+      assertEquals(List.of(new Alarm(FenceAlarm.ID, Alarm.Kind.CORRUPT)), store.admin().alarms());
+      assertTrue(run("alarm disarm --corrupt").ok().endsWith("\tCORRUPT\n"));
+      assertEquals(List.of(), store.admin().alarms());
+    } finally {
+      store.admin().alarms().forEach(store.admin()::disarm);
+    }
   }
 
   @Test

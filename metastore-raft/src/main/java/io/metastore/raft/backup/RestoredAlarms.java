@@ -21,7 +21,8 @@ final class RestoredAlarms {
             .addKeyValue("name", member)
             .addKeyValue("alarm", alarm)
             .log(
-                "the backup has an alarm that refuses writes; end it with: metastore alarm disarm");
+                "the backup has an alarm that refuses writes; end it with: metastore alarm disarm"
+                    + (alarm == AlarmType.CORRUPT ? " --corrupt" : ""));
       }
     }
   }

@@ -209,7 +209,7 @@ public final class ClusterFindings {
       cause += "a member's data may be damaged";
       remedy =
           "Compare the members' answers to POST /v3/maintenance/hashkv, replace the wrong member"
-              + " by an empty one, then run metastore alarm disarm.";
+              + " by an empty one, then run metastore alarm disarm --corrupt.";
     }
     return new Finding(OUTAGE, id, "alarm " + alarm.getAlarm(), new Diagnosis(cause, remedy));
   }

@@ -46,7 +46,9 @@ record Preconditions(Optional<Condition> match, Optional<Condition> noneMatch) {
 
   private static Optional<Condition> condition(HttpCall call, CharSequence header, boolean equal) {
     String value = call.header(header).strip();
-    if (value.isEmpty()) {
+    // An empty header is what a program makes of a tag that it lacks. A write must not go ahead.
+    if (value.isEmpty()
+        && !(call.headers().contains(header) && call.method().matches("PUT|DELETE"))) {
       return Optional.empty();
     }
     if (value.equals("*")) {

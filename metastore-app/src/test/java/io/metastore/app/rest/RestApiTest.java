@@ -124,6 +124,15 @@ final class RestApiTest {
   }
 
   @Test
+  void anEmptyConditionChangesNothing() throws Exception {
+    put("unset", "1");
+    assertEquals(400, server.sendText("PUT", "/kv/unset", "2", "if-match", "").status());
+    assertEquals(400, server.sendText("PUT", "/kv/unset", "2", "if-none-match", "").status());
+    assertEquals(400, server.send("DELETE", "/kv/unset", "if-match", "").status());
+    assertEquals("200 1", get("/kv/unset", "if-none-match", ""));
+  }
+
+  @Test
   void conditionsCompareWithThePresentRevision() throws Exception {
     Answer created = server.sendText("PUT", "/kv/cas", "1", "if-none-match", "*");
     assertEquals(201, created.status());

@@ -38,8 +38,16 @@ final class CompactCommand extends MeasuringCommand {
               + " --duration have no effect.")
   private Duration around = Duration.ZERO;
 
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Agree that the history of all keys in the cluster is discarded.")
+  private boolean agreed;
+
   @Override
   public void check(OptionChecks checks) {
+    if (!agreed) {
+      throw checks.refused("this discards the history of all keys in the cluster: add --yes");
+    }
     checks.positive("--around", around);
   }
 

@@ -110,7 +110,7 @@ final class OperationsTest {
     try (FakeKv server = new FakeKv()) {
       server.compactionPuts = 40;
       Bench bench =
-          Bench.run(server, "compact --around 50ms --clients 2 --rate 1000 --json".split(" "));
+          Bench.run(server, "compact -y --around 50ms --clients 2 --rate 1000 --json".split(" "));
       assertEquals(0, bench.exitCode(), bench.out() + bench.err());
       Map<?, ?> during = (Map<?, ?>) bench.field("during");
       assertTrue(during.get("succeeded") instanceof Integer puts && puts >= 39, bench.out());
@@ -120,10 +120,20 @@ final class OperationsTest {
   }
 
   @Test
+  void theHistoryIsDiscardedOnlyWithConsent() throws Exception {
+    try (FakeKv server = new FakeKv()) {
+      Bench bench = Bench.run(server, "compact", "--around", "20ms");
+      assertEquals(2, bench.exitCode());
+      assertTrue(bench.err().contains("--yes"), bench.err());
+      assertEquals(0, server.compacted.get());
+    }
+  }
+
+  @Test
   void aCompactionThatFailsIsOneLine() throws Exception {
     try (FakeKv server = new FakeKv()) {
       server.compactionStatus = Status.OUT_OF_RANGE.withDescription("so told");
-      Bench bench = Bench.run(server, "compact", "--around", "20ms");
+      Bench bench = Bench.run(server, "compact", "--yes", "--around", "20ms");
       assertEquals(1, bench.exitCode());
       assertTrue(bench.err().contains("OUT_OF_RANGE: so told"), bench.err());
     }

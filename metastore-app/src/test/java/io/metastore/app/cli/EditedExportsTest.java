@@ -29,8 +29,8 @@ final class EditedExportsTest {
           [{'key':'L2E=','value':'MQ=='}]                       | 0 | key looks like Base | all    | 1
           {'L2E=':'MQ=='}                                       | 0 | key looks like Base | all    | 1
           [{'key':'/a','value':'MQ=='}]                         | 0 | looks like Base64   | values | 1
-          {'kvs':[{'key':'/a','value':'true'}]}                 | 0 | key looks like text | none   | true
-          [{'key':'/a','flags':0,'value':'8080'}]               | 0 | looks like text     | none   | 8080
+          {'kvs':[{'key':'/a','value':'true'}]}                 | 4 | key looks like text | none   | true
+          [{'key':'/a','flags':0,'value':'8080'}]               | 4 | looks like text     | none   | 8080
           """)
   void aDoubtfulEncodingIsNamedAndTheFlagDecides(
       String json, int exitCode, String doubt, String fields, String value) throws Exception {

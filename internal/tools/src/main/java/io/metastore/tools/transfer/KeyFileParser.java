@@ -103,9 +103,10 @@ final class KeyFileParser {
               .formatted(evidence.encodedLine(), field));
     }
     if (evidence.typedLine() > 0) {
-      doubts.add(
-          "%d: the %s looks like text, but is decoded as Base64; see --base64."
-              .formatted(evidence.typedLine(), field));
+      throw text.mistake(
+          evidence.typedLine(),
+          "the %s looks like text, but this kind of export has Base64 there: name the encoded fields with --base64=all, values or none"
+              .formatted(field));
     }
   }
 

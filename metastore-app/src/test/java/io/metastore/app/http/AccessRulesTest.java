@@ -30,10 +30,12 @@ final class AccessRulesTest {
         .configure(channel.pipeline());
     channel.writeInbound(Unpooled.copiedBuffer(request + "\r\n", StandardCharsets.US_ASCII));
     channel.runPendingTasks();
-    ByteBuf response = channel.readOutbound();
-    String text = response.toString(StandardCharsets.US_ASCII);
-    response.release();
-    return text;
+    StringBuilder text = new StringBuilder();
+    for (ByteBuf part = channel.readOutbound(); part != null; part = channel.readOutbound()) {
+      text.append(part.toString(StandardCharsets.US_ASCII));
+      part.release();
+    }
+    return text.toString();
   }
 
   private static String answer(Set<String> origins, String request) {

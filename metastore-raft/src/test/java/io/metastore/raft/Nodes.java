@@ -154,9 +154,14 @@ public final class Nodes {
         options.metrics());
   }
 
+  /**
+   * Starts a member, and waits for all work of its start. A new member has a leader before it has
+   * set the cluster version, raised the format of its files and published its URLs.
+   */
   public static Node startReady(NodeOptions options) throws Exception {
     Node node = Node.start(options);
     assertTrue(node.awaitReady(TIMEOUT), "not ready within " + TIMEOUT);
+    get(node.ready());
     return node;
   }
 

@@ -7,10 +7,12 @@ import io.metastore.raft.Node;
 import io.metastore.testkit.network.FreePorts;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Server with a real member in this JVM, on free ports. It starts much faster than a process, so a
@@ -28,9 +30,9 @@ public final class OurNode implements AutoCloseable {
     return folder.resolve("ours");
   }
 
-  /** Starts a server with its data in a folder. Like etcd, it has no limit for failed logins. */
+  /** Starts a server, and waits until it is ready. Like etcd, it has no limit for failed logins. */
   public static OurNode start(Path folder, String engine) throws Exception {
-    return start(folder, engine, Map.of("max-failed-logins", "0"));
+    return startReady(folder, engine, Map.of("max-failed-logins", "0"));
   }
 
   /**
@@ -70,13 +72,17 @@ public final class OurNode implements AutoCloseable {
         Server.start(config, StorageEngines.installed(config).named(engine, "storage"), nodes));
   }
 
-  /** Starts a server, and waits until its member has a leader. */
+  /**
+   * Starts a server, and waits until its member has a leader and has done all work of its start.
+   */
   public static OurNode startReady(Path folder, String engine, Map<String, String> settings)
       throws Exception {
     OurNode node = start(folder, engine, settings);
-    if (!node.server.node().awaitReady(Duration.ofMinutes(5))) {
+    try {
+      node.server.node().ready().get(5, TimeUnit.MINUTES);
+    } catch (ExecutionException | TimeoutException e) {
       node.close();
-      throw new AssertionError("the member in " + folder + " is not ready");
+      throw new AssertionError("the member in " + folder + " is not ready", e);
     }
     return node;
   }

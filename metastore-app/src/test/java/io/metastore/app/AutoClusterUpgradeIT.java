@@ -77,7 +77,8 @@ final class AutoClusterUpgradeIT {
 
   @Test
   void aPodThatCanStillBeRolledBackLeavesNoNoteOfItsStop() throws Exception {
-    Path previous = Releases.require(Releases.PREVIOUS);
+    // The last release that would not delete such a note.
+    Path previous = Releases.require("0.7.0");
     Path archive = Files.createDirectory(temp.resolve("archive"));
     flags.addAll(List.of("--archive-dir=" + archive, "--archive-restore"));
     makeDisks(VOTERS);

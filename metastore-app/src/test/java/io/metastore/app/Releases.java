@@ -8,7 +8,7 @@ import java.nio.file.Path;
 /** Distributions of earlier releases, which {@code .ci/previous-release} builds. */
 public final class Releases {
   /** Name of the newest release. */
-  public static final String PREVIOUS = "0.7.0";
+  public static final String PREVIOUS = "0.8.0";
 
   private Releases() {}
 

@@ -37,7 +37,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Upgrade of a cluster of an earlier release to this build, by the script of docs/upgrading.md,
- * under load and with authentication. {@code .ci/previous-release} builds the releases.
+ * under load, with authentication and with plain peers. It rolls forward, back, and forward again,
+ * and is then finalized. No acknowledged write may be lost. {@code .ci/previous-release} builds the
+ * releases.
  */
 @Order(0)
 final class RollingUpgradeIT {
@@ -59,11 +61,20 @@ final class RollingUpgradeIT {
   @Test
   @Tag("essential")
   void clusterRollsForwardAndBackUntilItIsFinalized() throws Exception {
-    upgradeFrom(Releases.PREVIOUS, 6);
+    upgradeFrom(Releases.PREVIOUS, 7);
   }
 
   @ParameterizedTest
-  @CsvSource({"0.6.0, 6", "0.5.0, 6", "0.4.0, 5", "0.3.0, 5", "0.2.0, 4", "0.1.0, 3", "0.0.2, 2"})
+  @CsvSource({
+    "0.7.0, 6",
+    "0.6.0, 6",
+    "0.5.0, 6",
+    "0.4.0, 5",
+    "0.3.0, 5",
+    "0.2.0, 4",
+    "0.1.0, 3",
+    "0.0.2, 2"
+  })
   @Tag("compatibility")
   void clusterOfAnOlderReleaseRollsToo(String release, int version) throws Exception {
     upgradeFrom(release, version);
@@ -126,18 +137,22 @@ final class RollingUpgradeIT {
       if (raisesVersion) {
         oldMemberPreventsFinalizing();
       }
-      // One directory was made by this build, and one by the previous release.
-      roll(previous, 0, 1);
+      roll(current, 2);
+      check("all members are new");
+      // One directory was made by this build, and two by the previous release.
+      roll(previous, 0, 1, 2);
       check("all members are taken back");
       roll(current, 0, 1, 2);
       check("all members are upgraded");
-      assertEquals(List.of(), blobFiles());
+      if (previousVersion < ClusterVersion.V7.number()) {
+        assertEquals(List.of(), blobFiles());
+      }
       finalizeUpgrade();
       if (raisesVersion) {
         putLargeValue("after");
         oldReleaseRefusesTheDirectory();
       }
-      if (previousVersion == ClusterVersion.V6.number()) {
+      if (raisesVersion && previousVersion >= ClusterVersion.V6.number()) {
         oldReleaseRefusesTheBackup();
       }
       load.finish(cluster.root());
@@ -171,7 +186,7 @@ final class RollingUpgradeIT {
       Command restore =
           Command.run(
               temp, Map.of(), old, "snapshot", "restore", "after.snapshot", "--data-dir=restored");
-      assertTrue(restore.errors().contains("MetaStore 0.8.0 or later"), restore::toString);
+      assertTrue(restore.errors().contains(neededRelease()), restore::toString);
     }
 
     private void newMemberWithoutDataRejoinsOldOnes() throws Exception {
@@ -244,14 +259,22 @@ final class RollingUpgradeIT {
       cluster.stop(1);
       ServerProcess old = cluster.launch(1, previous);
       assertEquals(EXIT_NOT_STARTED, old.exitCode());
-      String reason =
-          previousVersion == 2
-              ? "this release reads format 2"
-              : "use MetaStore " + ClusterVersion.NEWEST.release();
+      String reason = previousVersion == 2 ? "this release reads format 2" : neededRelease();
       assertTrue(old.errors().contains(reason), old.errors());
       cluster.launch(1, current);
       cluster.awaitReady(1);
       check("the previous release has refused a directory, and left it intact");
+      cluster.lead(1);
+      check("a member that has started after the finalization leads");
+    }
+
+    /** Returns what the old release asks for. It names the first format that it cannot read. */
+    private String neededRelease() {
+      boolean stopsAtBlobFiles =
+          previousVersion >= ClusterVersion.V4.number()
+              && previousVersion < ClusterVersion.V7.number();
+      ClusterVersion needed = stopsAtBlobFiles ? ClusterVersion.V7 : ClusterVersion.NEWEST;
+      return "MetaStore " + needed.release() + " or later";
     }
 
     /** Repeats the step if a member was too slow, as its user would. */

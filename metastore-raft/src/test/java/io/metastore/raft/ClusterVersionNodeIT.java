@@ -33,6 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The cluster version of running members. */
 class ClusterVersionNodeIT {
+  private static final int NEWEST = ClusterVersion.NEWEST.number();
+
   private static final List<String> THREE = List.of("n1", "n2", "n3");
 
   private static final VersionRecord LATER =
@@ -66,7 +68,7 @@ class ClusterVersionNodeIT {
       cluster.start("n1");
       Node second = cluster.start("n2");
       get(second.ready());
-      assertEquals(ClusterVersion.NEWEST.number(), second.upgrades().version());
+      assertEquals(NEWEST, second.upgrades().version());
       assertTrue(Files.readString(cluster.data("n2").resolve("identity")).contains("format=4"));
     }
   }
@@ -97,9 +99,9 @@ class ClusterVersionNodeIT {
           () ->
               upgrades
                   .finalizeUpgrade(TIMEOUT)
-                  .handle((after, failure) -> failure == null && after.getVersion() == 7)
+                  .handle((after, failure) -> failure == null && after.getVersion() == NEWEST)
                   .join());
-      assertEquals(7, Nodes.read(() -> third.upgrades().status(TIMEOUT)).getVersion());
+      assertEquals(NEWEST, Nodes.read(() -> third.upgrades().status(TIMEOUT)).getVersion());
     }
   }
 
@@ -114,8 +116,8 @@ class ClusterVersionNodeIT {
       StartException refusal = assertThrows(StartException.class, () -> cluster.startReplica("r"));
       assertTrue(refusal.toString().contains("metastore upgrade finalize"), refusal::toString);
 
-      assertEquals(7, get(voter.upgrades().finalizeUpgrade(TIMEOUT)).getVersion());
-      assertEquals(7, cluster.startReplica("r").upgrades().version());
+      assertEquals(NEWEST, get(voter.upgrades().finalizeUpgrade(TIMEOUT)).getVersion());
+      assertEquals(NEWEST, cluster.startReplica("r").upgrades().version());
       TestCluster.until(
           "a replica that answers counts",
           () -> voter.upgrades().status(TIMEOUT).join().getMembersCount() == 2);

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Clusters whose leader has a frozen file system (ADR 41). Each test prints the pause of writes.
@@ -144,10 +146,12 @@ final class FrozenDiskIT {
     assertWritesReturn("the first answer of the missing member");
   }
 
-  @Test
-  void aVoterOfThePreviousReleaseTakesPart() throws Exception {
-    start(3, Map.of("n3", Releases.require(Releases.PREVIOUS)));
+  /** Release 0.7.0 ignores the mark of a stalled leader. */
+  @ParameterizedTest
+  @ValueSource(strings = {"0.7.0", Releases.PREVIOUS})
+  void aVoterOfAnEarlierReleaseTakesPart(String release) throws Exception {
+    start(3, Map.of("n3", Releases.require(release)));
     frost = disk.freeze();
-    assertWritesReturn("the freeze, beside " + Releases.PREVIOUS);
+    assertWritesReturn("the freeze, beside " + release);
   }
 }

@@ -92,10 +92,10 @@ public final class AutoCluster {
 
   /**
    * Returns these settings with a number of voters below which the cluster never shrinks. By
-   * default there is none: when most instances stop in an orderly way, the others go on alone, and
-   * a write may then be on one disk only. With 3, the cluster takes no writes instead, until two of
-   * its voters run with their disks, or it is restored after orderly stops. With 1 or 2, a cluster
-   * of that size counts as healthy. The start refuses more than {@link #voters}.
+   * default, a cluster that has three voters keeps three. When most of them stop, it takes no
+   * writes until two run with their disks, or it is restored after orderly stops. With 1, the last
+   * instance goes on alone instead, and a write may then be on one disk only. With 1 or 2, a
+   * cluster of that size counts as healthy. The start refuses more than {@link #voters}.
    *
    * @throws IllegalArgumentException unless the count is between 1 and 5
    */

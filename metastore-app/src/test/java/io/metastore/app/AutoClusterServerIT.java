@@ -53,6 +53,7 @@ final class AutoClusterServerIT {
             FreePorts.next(),
             Map.of("METASTORE_JAVA_OPTS", ServerProcess.JAVA_OPTIONS + lookup),
             "--auto-cluster=localhost:" + peerPort,
+            "--auto-cluster-min-voters=1",
             "--initial-cluster-token=test",
             "--peer-cert-file=" + files.member().certificate(),
             "--peer-key-file=" + files.member().key(),

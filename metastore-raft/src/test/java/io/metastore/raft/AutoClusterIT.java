@@ -63,6 +63,8 @@ final class AutoClusterIT {
 
   @Test
   void oneClusterIsFoundedAndOutlivesAllOfItsFounders() throws Exception {
+    AutoCluster plain = all.settings;
+    all.settings = plain.withMinVoters(1);
     all.start("a", "b", "c", "d", "e", "f");
     all.awaitMembers(3, 3);
     all.store("a").put("first", "v");
@@ -76,6 +78,10 @@ final class AutoClusterIT {
     all.stop(all.names().subList(0, 2));
     all.awaitMembers(1, 0);
     List<String> last = all.names();
+    // A cluster that has shrunk can still replace its instance under the default.
+    all.stop(last);
+    all.settings = plain;
+    all.start(last.getFirst());
     Await.until(
         "a report", () -> all.node(last.getFirst()).report().make().join().getVotersMissing() == 2);
     all.start("g");
@@ -104,9 +110,8 @@ final class AutoClusterIT {
   }
 
   @Test
-  void withMinVotersTheLastInstanceAcknowledgesNothingAndMayLoseItsDisk() throws Exception {
+  void theLastInstanceAcknowledgesNothingAndMayLoseItsDisk() throws Exception {
     assertRefused("min-voters", all.settings.withMinVoters(5));
-    all.settings = all.settings.withMinVoters(3);
     all.start("a", "b", "c");
     all.awaitMembers(3, 0);
     all.store("c").put("kept", "v");
@@ -121,8 +126,8 @@ final class AutoClusterIT {
   }
 
   @Test
-  void withMinVotersTwoThatStopWaitForSuccessorsThatStartLater() throws Exception {
-    all.settings = all.settings.withMinVoters(3).withStartTimeout(Duration.ofSeconds(30));
+  void twoThatStopWaitForSuccessorsThatStartLater() throws Exception {
+    all.settings = all.settings.withStartTimeout(Duration.ofSeconds(30));
     all.start("a", "b", "c");
     all.awaitMembers(3, 0);
     all.store("c").put("kept", "v");
@@ -142,6 +147,7 @@ final class AutoClusterIT {
 
   @Test
   void aSilentVoterIsReplacedOnlyWhenThereIsASuccessor() throws Exception {
+    all.settings = all.settings.withMinVoters(1);
     all.start("a", "b", "c");
     all.crash(List.of("a"));
     all.store("b").put("kept", "v");
@@ -211,7 +217,7 @@ final class AutoClusterIT {
   void allReturnAtNewAddressesInAnyOrder() throws Exception {
     all.start("a", "b", "c", "d");
     all.crash(all.names());
-    all.settings = Instances.atNewAddresses();
+    all.settings = Instances.atNewAddresses().withMinVoters(1);
     all.start("a", "b", "c", "d");
     all.stop(List.of("a", "b", "c"));
     all.store("d").put("last", "v");

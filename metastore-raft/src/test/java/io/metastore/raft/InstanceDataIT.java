@@ -280,6 +280,7 @@ final class InstanceDataIT {
 
   @Test
   void instancesThatHaveAllStoppedReturnWithAFixedList() throws Exception {
+    all.settings = all.settings.withMinVoters(1);
     all.start("a", "b", "c");
     write("a", "paid");
     Map<String, URI> list = new TreeMap<>();

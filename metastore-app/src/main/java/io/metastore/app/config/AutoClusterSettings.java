@@ -33,7 +33,7 @@ final class AutoClusterSettings {
           "count",
           "",
           Parsers.number(1, 5),
-          "Number of voters below which the cluster never shrinks. With 3, it needs two running voters.");
+          "Number of voters below which the cluster never shrinks. Default: 3, once it has three. With 1, the last server goes on alone.");
 
   static final Setting<Boolean> JOIN_ONLY =
       Setting.offByDefault(

@@ -294,7 +294,8 @@ public final class Autopilot {
       if (isInstance() && !failed.getAsBoolean() && !awaitRelease(failed)) {
         LogLine.warn(LOG)
             .addKeyValue("name", own.name())
-            .log("no leader has released this instance, so it stops as a member: keep its disk");
+            .log(
+                "no leader has released this instance, so it stops as a member: keep its disk. To scale down to one instance, first restart all with min-voters=1");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -128,8 +128,18 @@ record MemberPolicy(
 
   /** Returns true if the voters that stay can be the majority of a cluster that is large enough. */
   private boolean mayShrink() {
-    return 2 * voters(seat -> !seat.isOutgoing() && !pending.contains(seat.id()))
-        > settings.minVoters();
+    return 2 * voters(seat -> !seat.isOutgoing() && !pending.contains(seat.id())) > votersMin();
+  }
+
+  /**
+   * Without a setting, a cluster keeps its redundancy. One that has none may shrink, so that a
+   * single instance can hand over to its successor.
+   */
+  private int votersMin() {
+    if (settings.minVoters() > 0) {
+      return settings.minVoters();
+    }
+    return voters(seat -> true) >= VoterShortage.REDUNDANT ? VoterShortage.REDUNDANT : 1;
   }
 
   /** Returns true if nobody could take over. All then stay members, so that each disk counts. */
@@ -160,8 +170,7 @@ record MemberPolicy(
   private boolean isReplaced(Seat voter) {
     long count = voters(seat -> pending.contains(voter.id()) || !pending.contains(seat.id()));
     // Four voters survive no more failures than three, so a lost fourth one only does harm.
-    return voter.isOutgoing()
-        && (count > settings.voters() || (count == 4 && settings.minVoters() < 4));
+    return voter.isOutgoing() && (count > settings.voters() || (count == 4 && votersMin() < 4));
   }
 
   private Optional<Move> promote() {

@@ -16,7 +16,7 @@ final class VoterShortage {
   private static final Logger LOG = LoggerFactory.getLogger(VoterShortage.class);
 
   /** Fewest voters that survive a failure. */
-  private static final int REDUNDANT = 3;
+  static final int REDUNDANT = 3;
 
   private final int wanted;
   private final String name;
@@ -49,7 +49,7 @@ final class VoterShortage {
           .addKeyValue("wanted", wanted)
           .log(
               voters < lastCount
-                  ? "the cluster has shrunk, so fewer disks have each write: start more instances; min-voters=3 forbids shrinking"
+                  ? "the cluster has shrunk, so fewer disks have each write: start more instances"
                   : "the cluster has too few voters, until further instances have proved themselves");
     }
     lastCount = voters;

@@ -54,7 +54,8 @@ final class MemberPolicyTest {
 
   private static MemberPolicy policy(
       List<Seat> seats, long leader, int voters, List<Long> pending) {
-    AutoCluster settings = AutoCluster.of("test", List.of("peers:1")).withVoters(voters);
+    AutoCluster settings =
+        AutoCluster.of("test", List.of("peers:1")).withVoters(voters).withMinVoters(1);
     return new MemberPolicy(seats, leader, settings, pending, /* forming= */ false);
   }
 
@@ -99,8 +100,18 @@ final class MemberPolicyTest {
   }
 
   @Test
-  void withMinVotersAStopThatEndsTheMajorityWaitsForASuccessor() {
-    AutoCluster settings = AutoCluster.of("test", List.of("peers:1")).withMinVoters(3);
+  void aSingleInstanceHandsOverToItsSuccessor() {
+    AutoCluster settings = AutoCluster.of("test", List.of("peers:1"));
+    List<Seat> seats =
+        List.of(seat(0, true, Fitness.HEALTHY, false), seat(1, true, Fitness.HEALTHY, true));
+    assertEquals(
+        Optional.of(new Move(Measure.REMOVE, 1)),
+        new MemberPolicy(seats, 0, settings, List.of(), false).next());
+  }
+
+  @Test
+  void aStopThatEndsTheMajorityOfThreeWaitsForASuccessor() {
+    AutoCluster settings = AutoCluster.of("test", List.of("peers:1"));
     List<Seat> seats =
         new ArrayList<>(
             List.of(

@@ -140,8 +140,10 @@ final class ModelCluster {
       case EXCUSE -> Objects.requireNonNull(leader).assessment.excuse(move.member());
       case REMOVE -> {
         boolean voted = Boolean.TRUE.equals(members.remove(move.member()));
+        // By default, a single voter that has never had company may hand over to a successor.
+        boolean handsOver = site.settings.minVoters() == 0 && voters() == 1;
         site.require(
-            !voted || voters() >= site.settings.minVoters(), "fewer voters than min-voters");
+            !voted || handsOver || voters() >= site.votersMin, "fewer voters than min-voters");
         removed.add(move.member());
       }
     }

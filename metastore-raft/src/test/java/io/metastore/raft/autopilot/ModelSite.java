@@ -27,6 +27,7 @@ final class ModelSite {
   // The recovery code in the settings, which a pod reads at its start.
   String code = "";
   long now;
+  final int votersMin;
   // Null if the pods have no automatic restore.
   @Nullable ModelArchive archive;
   // True if each new cluster must have all acknowledged writes.
@@ -42,10 +43,10 @@ final class ModelSite {
     this.seed = seed;
     random = new Random(seed);
     int voters = any(List.of(3, 3, 5));
-    settings =
-        AutoCluster.of("test", List.of("peers:1"))
-            .withVoters(voters)
-            .withMinVoters(mayShrink ? 1 : voters);
+    votersMin = mayShrink ? 1 : voters;
+    AutoCluster plain = AutoCluster.of("test", List.of("peers:1")).withVoters(voters);
+    // Three voters must stay three without a setting.
+    settings = votersMin == 3 && seed % 2 == 0 ? plain : plain.withMinVoters(votersMin);
   }
 
   long nextId() {

@@ -62,7 +62,7 @@ final class OrderlyStops {
   }
 
   private boolean mayWait() {
-    return site.archive == null ? site.settings.minVoters() > 1 : site.archive.awaitsSuccessor();
+    return site.archive == null ? site.votersMin > 1 : site.archive.awaitsSuccessor();
   }
 
   private void add(int count) {

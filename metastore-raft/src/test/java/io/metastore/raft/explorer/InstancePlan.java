@@ -56,6 +56,7 @@ record InstancePlan(int voters, int founders, boolean orderlyStops) {
     return AutoCluster.of("seed-" + stage.plan.seed(), addresses)
         .withVoters(voters)
         .withFounders(founders)
+        .withMinVoters(1)
         .withReplaceAfter(stage.scaled(REPLACE_AFTER));
   }
 }

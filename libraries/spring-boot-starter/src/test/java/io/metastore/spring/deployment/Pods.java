@@ -47,6 +47,7 @@ final class Pods implements AutoCloseable {
       logging.level.io.metastore.spring.config=warn
       spring.task.scheduling.pool.size=4
       metastore.auto-cluster.token=deployments
+      metastore.auto-cluster.min-voters=1
       metastore.auto-cluster.addresses=program.test:%d
       metastore.auto-cluster.election-timeout=%s
       """

@@ -7,15 +7,41 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.testkit.network.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a server with data ignores its list of members, as etcd does, and says so. */
+/** Servers that have run alone, and then get a list with other members. */
 final class IgnoredListIT {
   private static final String WARNING = "has always been alone";
 
+  private static final String AUTO = "--initial-cluster-state=auto";
+
+  private static void assertRefused(ServerProcess launched) throws Exception {
+    try (ServerProcess server = launched) {
+      server.awaitLine("To start it alone");
+      assertEquals(2, server.exitCode());
+    }
+  }
+
   @Test
-  void loneServerStartsWithAWarning(@TempDir Path folder) throws Exception {
+  void twoServersWithOneListNeverBothServe(@TempDir Path a, @TempDir Path b) throws Exception {
+    ServerProcess.start(a, "--name=a").close();
+    ServerProcess.start(b, "--name=b").close();
+    String list =
+        "--initial-cluster=a=http://127.0.0.1:%s,b=http://127.0.0.1:%s"
+            .formatted(ServerProcess.peerPort(a), ServerProcess.peerPort(b));
+    assertRefused(ServerProcess.launch(a, FreePorts.next(), Map.of(), "--name=a", list));
+
+    try (ServerProcess first = ServerProcess.launchAsEtcd(a, FreePorts.next(), "--name=a", list)) {
+      first.awaitServing();
+      assertRefused(ServerProcess.launchAsEtcd(b, FreePorts.next(), "--name=b", list));
+      assertRefused(ServerProcess.launch(b, FreePorts.next(), Map.of(), "--name=b", list, AUTO));
+    }
+  }
+
+  @Test
+  void loneServerThatOthersMayJoinStartsWithAWarning(@TempDir Path folder) throws Exception {
     String own = "http://127.0.0.1:" + ServerProcess.peerPort(folder);
     String advertised = "--initial-advertise-peer-urls=" + own;
     String list = "--initial-cluster=default=" + own;
@@ -23,7 +49,7 @@ final class IgnoredListIT {
       assertFalse(alone.log().toString().contains(WARNING));
     }
     String longer = list + ",other=http://127.0.0.1:" + FreePorts.next();
-    try (ServerProcess listed = ServerProcess.start(folder, advertised, longer)) {
+    try (ServerProcess listed = ServerProcess.start(folder, advertised, longer, AUTO)) {
       listed.awaitLine(WARNING);
       int port = listed.clientPort();
       Verdicts verdicts = new Verdicts(port, false);

@@ -47,10 +47,18 @@ record IgnoredList(NodeStart start, PublishedViews views) {
    * at least one then finds the other.
    */
   boolean awaitsJoins() {
-    String own = PeerUrls.address(start.options().member().advertisePeerUrls());
     return start.options().cluster().entry() == ClusterEntry.FOUND_OR_JOIN
-        && start.directory().identity().founders().containsValue(own)
-        && addresses().stream().filter(at -> !at.equals(own)).noneMatch(this::isOfAnotherCluster);
+        && start.directory().identity().founders().containsValue(own())
+        && !hasAnotherCluster();
+  }
+
+  /** Returns true if a listed member runs in another cluster. */
+  boolean hasAnotherCluster() {
+    return addresses().stream().filter(at -> !at.equals(own())).anyMatch(this::isOfAnotherCluster);
+  }
+
+  private String own() {
+    return PeerUrls.address(start.options().member().advertisePeerUrls());
   }
 
   private boolean isOfAnotherCluster(String address) {

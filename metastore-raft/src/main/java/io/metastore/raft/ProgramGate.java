@@ -116,6 +116,11 @@ public final class ProgramGate {
     return node.ignoredList.awaitsJoins();
   }
 
+  /** Returns true if one of the others runs in another cluster. Asks them. */
+  public boolean listsAnotherCluster() {
+    return node.ignoredList.hasAnotherCluster();
+  }
+
   /** Stops the member because of a failure. Does not wait. */
   public void fail(Throwable cause) {
     node.lifecycle.fail(cause);

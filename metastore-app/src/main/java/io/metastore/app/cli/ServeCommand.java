@@ -225,7 +225,11 @@ final class ServeCommand implements Callable<Integer> {
       NativeCrypto.install();
     }
     Server.NodeStarter nodes =
-        options -> Node.startWith(options, automatic.orElse(null), config.engine().backups());
+        options ->
+            LoneStore.checked(
+                Node.startWith(options, automatic.orElse(null), config.engine().backups()),
+                options.member().name(),
+                dialect);
     try {
       ProcessEnd.Start start =
           () -> {

@@ -13,7 +13,7 @@ import java.util.Objects;
  * votes only when the others have told it what it may have promised before.
  */
 public sealed interface Bootstrap {
-  /** The default: a majority of the listed members founds the cluster. No member is added. */
+  /** The default: the listed members found the cluster once all of them run. No member is added. */
   record Found() implements Bootstrap {}
 
   /**

@@ -97,6 +97,7 @@ final class BucketIT {
 
   @Test
   void aWrongKeyIsReportedAndStopsNoWrite() throws Exception {
+    foundWithoutBackups("first");
     variables.put("AWS_SECRET_ACCESS_KEY", S3Server.SECRET + "-mistyped");
     ServerProcess server =
         launch("first", "--archive-interval=1m", "--snapshot-dir=" + s3.address("files"));
@@ -118,6 +119,7 @@ final class BucketIT {
 
   @Test
   void aSessionTokenIsNotLogged() throws Exception {
+    foundWithoutBackups("first");
     variables.put("AWS_SESSION_TOKEN", "token-of-the-test");
     ServerProcess server = launch("first", "--archive-interval=1m");
     awaitLog(server, "archive begins|archive cannot be written.*HTTP");
@@ -200,6 +202,11 @@ final class BucketIT {
               "--archive-restore"));
     }
     return launched;
+  }
+
+  /** A first start needs backups that can be read. */
+  private void foundWithoutBackups(String name) throws Exception {
+    ServerProcess.start(Files.createDirectories(temp.resolve(name))).close();
   }
 
   private ServerProcess launch(String name, String... more) throws IOException {

@@ -52,6 +52,8 @@ final class FailingBackupsIT {
 
   @Test
   void doubtfulSettingsAreLoggedAndKeepTheirMeaning() throws Exception {
+    // A first start needs backups that can be read.
+    ServerProcess.start(folder).close();
     try (ServerProcess server =
         ServerProcess.start(
             folder, "--archive-dir=s3:/b/p", "--archive-retention=1m", "--snapshot-dir=data/b")) {

@@ -3,6 +3,7 @@ package io.metastore.raft;
 import io.metastore.api.AutoCluster;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.protocol.logging.EventLog;
+import io.metastore.raft.archive.EarlierBackups;
 import io.metastore.raft.autopilot.Entrance;
 import io.metastore.raft.autopilot.InstanceAddress;
 import io.metastore.raft.autopilot.WayBack;
@@ -112,6 +113,10 @@ record NodeStart(
           automatic == null
               ? StartingDirectory.identity(options, stranger)
               : new Entrance(options, automatic, stranger, restoredArchive(backups)).identity();
+      if (identity.founders().size() == 1
+          && !DataDirectory.holdsMember(options.member().dataDirectory())) {
+        new EarlierBackups(backups.plans()).requireNone();
+      }
       DataDirectory directory = StartingDirectory.open(options, identity, stranger, opened);
       return new NodeStart(
           options, stranger, directory, automatic, backups, defaultHistory, closing);

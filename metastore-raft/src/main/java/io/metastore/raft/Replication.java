@@ -21,9 +21,11 @@ import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.apply.Flusher;
 import io.metastore.raft.apply.LogRetention;
 import io.metastore.raft.archive.Archiver;
+import io.metastore.raft.archive.EarlierBackups;
 import io.metastore.raft.autopilot.PilotedMember;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.disk.MemberDisks;
+import io.metastore.raft.incarnation.AdmissionRounds;
 import io.metastore.raft.lifecycle.LeaderHandover;
 import io.metastore.raft.lifecycle.Readiness;
 import io.metastore.raft.lifecycle.ReadinessState.Need;
@@ -96,6 +98,7 @@ final class Replication {
   private final ClusterLog cluster;
   private final Membership membership;
   private final @Nullable Archiver archiver;
+  private final EarlierBackups earlierBackups;
   private final @Nullable StorageException damageAtStart;
 
   /**
@@ -145,6 +148,8 @@ final class Replication {
         new Membership(options, directory.identity(), cluster, consensus, views, peers, timer);
     log.onChange(membership::changed);
     archiver = start.backups().archive().map(this::newArchiver).orElse(null);
+    boolean founds = AdmissionRounds.foundsEmptyWithOthers(directory.identity());
+    earlierBackups = new EarlierBackups(founds ? start.backups().plans() : List.of());
   }
 
   /** Returns true if this member knows of no other voter or learner. */
@@ -190,6 +195,7 @@ final class Replication {
         new RatisStateMachine(
             applyLoop, views.state(), flusher::flushed, listener, log, damage != null),
         stage::append,
+        earlierBackups::objection,
         timer);
     // The log has the newest configuration, and the store may not.
     if (damage != null && isOnlyVoter()) {
@@ -210,6 +216,7 @@ final class Replication {
     scope.forkRetrying("readiness", readiness::run);
     scope.forkRetrying("startup", startup::run);
     scope.forkRetrying("first-founder", () -> startup.lookForFounders(localPeer));
+    scope.forkRetrying("earlier-backups", () -> earlierBackups.watch(ratis::isIntact));
     membership.start(scope);
     if (archiver != null) {
       archiver.start(scope);

@@ -16,8 +16,11 @@ import io.metastore.api.error.UnavailableException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Embedded members that start without data, and list the members of their cluster. */
 class EmbeddedFoundingIT {
@@ -26,21 +29,25 @@ class EmbeddedFoundingIT {
 
   @TempDir private Path temp;
 
-  @Test
-  void twoEmptyMembersOfThreeFoundNoClusterAndOutvoteNoData() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void twoEmptyMembersOfThreeFoundNoClusterAndOutvoteNoData(boolean mayJoin) throws Exception {
     try (EmbeddedMembers members = new EmbeddedMembers(temp, "http")) {
-      Metastore a = members.open(members.ofThree("a"));
-      members.open(members.ofThree("b"));
-      members.open(members.ofThree("c"));
+      Function<String, Metastore> open =
+          name ->
+              members.open(mayJoin ? members.ofThree(name) : members.founder(name, "a", "b", "c"));
+      Metastore a = open.apply("a");
+      open.apply("b");
+      open.apply("c");
       write(a);
       members.stop("a", "b", "c");
       members.empty("b");
       members.empty("c");
 
-      Metastore b = members.open(members.ofThree("b")).withTimeout(ELECTIONS);
-      members.open(members.ofThree("c"));
+      Metastore b = open.apply("b").withTimeout(ELECTIONS);
+      open.apply("c");
       assertThrows(UnavailableException.class, () -> b.get("k"));
-      members.open(members.ofThree("a"));
+      open.apply("a");
       assertThrows(UnavailableException.class, () -> b.get("k"));
     }
   }

@@ -61,7 +61,7 @@ public final class TestCluster implements AutoCloseable {
   private final Duration election;
   private MaintenanceOptions maintenance = MaintenanceOptions.none();
   private DivergenceOptions divergence = DivergenceOptions.DEFAULT;
-  private ClusterEntry entry = ClusterEntry.FOUND;
+  private ClusterEntry entry = ClusterEntry.FOUND_BY_MAJORITY;
 
   TestCluster(Path directory, String engine) {
     this(directory, engine, HEARTBEAT, ELECTION);
@@ -180,7 +180,10 @@ public final class TestCluster implements AutoCloseable {
   /** Starts a founder with the options that it had when the cluster had only some members. */
   Node startAsFounderOf(String name, Set<String> founders) throws Exception {
     return start(
-        options(name, Nodes.provider(engine), ClusterOptions.ofNew(urls(founders), TOKEN)));
+        options(
+            name,
+            Nodes.provider(engine),
+            ClusterOptions.ofNew(urls(founders), TOKEN).withEntry(entry)));
   }
 
   /** Starts a second process of a member, with another directory and another peer port. */

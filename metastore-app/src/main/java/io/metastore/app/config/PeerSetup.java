@@ -32,7 +32,12 @@ record PeerSetup(
    * @param listens false for a restore, which opens no port and so needs no certificate
    */
   static PeerSetup of(
-      Resolution found, Path dataDirectory, List<URI> listen, Hosts hosts, boolean listens)
+      Resolution found,
+      Path dataDirectory,
+      List<URI> listen,
+      Hosts hosts,
+      boolean listens,
+      Dialect dialect)
       throws ConfigException {
     List<String> warnings = new ArrayList<>();
     List<URI> used = ofOneScheme(found, listen, warnings);
@@ -57,7 +62,7 @@ record PeerSetup(
     warnings.addAll(cluster.warnings());
     ClusterEntry entry =
         switch (found.get(Settings.INITIAL_CLUSTER_STATE)) {
-          case NEW -> ClusterEntry.FOUND;
+          case NEW -> dialect == Dialect.ETCD ? ClusterEntry.FOUND_BY_MAJORITY : ClusterEntry.FOUND;
           case EXISTING -> ClusterEntry.ADDED;
           case AUTO -> ClusterEntry.FOUND_OR_JOIN;
         };

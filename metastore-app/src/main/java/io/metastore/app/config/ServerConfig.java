@@ -207,7 +207,8 @@ public record ServerConfig(
     security.port().check(TlsFlags.CLIENTS, clientUrls, listen.clients());
     security.port().check(TlsFlags.CLIENTS, httpUrls, listen.http());
     security.port().check(TlsFlags.CLIENTS, metricsUrls, listen.metrics());
-    PeerSetup peers = PeerSetup.of(found, dataDirectory, listen.peers(), Hosts.SYSTEM, starts);
+    PeerSetup peers =
+        PeerSetup.of(found, dataDirectory, listen.peers(), Hosts.SYSTEM, starts, dialect);
     Optional<AutoCluster> automatic = AutoClusterSettings.options(found, peers);
     Duration election = electionTimeout(found);
     TuningOptions tuning = tuning(found, election);

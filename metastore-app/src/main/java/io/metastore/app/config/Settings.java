@@ -108,9 +108,9 @@ public final class Settings {
           "new|existing|auto",
           "new",
           Parsers.oneOf(ClusterState.class),
-          "What a member with an empty data directory does: new creates a cluster, and existing"
-              + " joins one. auto joins a running cluster, or else creates one with all listed"
-              + " members. With auto, other members may add themselves.");
+          "What a member with an empty data directory does: new creates a cluster with the"
+              + " listed members, and existing joins one. auto joins a running cluster, or else"
+              + " creates one. With auto, other members may add themselves.");
   static final Setting<String> INITIAL_CLUSTER_TOKEN =
       new Setting<>(
           "initial-cluster-token",

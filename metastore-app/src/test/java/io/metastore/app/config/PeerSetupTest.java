@@ -46,7 +46,8 @@ final class PeerSetupTest {
     set("initial-advertise-peer-urls", advertise);
     set("initial-cluster", cluster);
     Resolution found = Resolution.of(flags, Map.of());
-    return PeerSetup.of(found, data, ListenAddresses.of(found).peers(), hosts, true);
+    return PeerSetup.of(
+        found, data, ListenAddresses.of(found).peers(), hosts, true, Dialect.METASTORE);
   }
 
   private void set(String flag, @Nullable String value) {

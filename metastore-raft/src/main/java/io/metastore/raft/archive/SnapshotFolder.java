@@ -41,7 +41,7 @@ record SnapshotFolder(Location directory, String member, Predicate<BackupHeader>
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmssX").withZone(ZoneOffset.UTC);
 
-  private static final String ENDING = ".snapshot";
+  static final String ENDING = ".snapshot";
 
   /** File of an instance, whose name is a host and eight random hexadecimal digits. */
   private static final Pattern OF_INSTANCE =

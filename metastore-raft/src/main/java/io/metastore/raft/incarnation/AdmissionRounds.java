@@ -47,6 +47,9 @@ public final class AdmissionRounds {
       ". If most members have lost their data, use"
           + " --force-new-cluster on the member that has the latest data. To found a new"
           + " cluster instead, stop all members and empty all directories";
+  private static final String IF_NEW =
+      ". A new cluster needs all listed members, because a missing one may have data. To begin"
+          + " with fewer, list only those, and start them with empty directories";
 
   /**
    * Connections of a member that asks.
@@ -86,11 +89,17 @@ public final class AdmissionRounds {
     this.network = network;
     Set<Long> founders = identity.founders().keySet();
     // A restore says that the cluster is new, and a founder without it needs a leader to get in.
-    boolean restored = identity.clusterId() != MemberIds.clusterId(founders);
     this.rules =
-        new AdmissionRules(identity.memberId(), founders, network.unanimous() && !restored);
+        new AdmissionRules(
+            identity.memberId(), founders, network.unanimous() && foundsEmptyWithOthers(identity));
     this.handshake =
         new PeerHandshake(identity.memberId(), incarnation, log, removals, versions, this::heard);
+  }
+
+  /** Returns true for one of several founders of a cluster that was not restored. */
+  public static boolean foundsEmptyWithOthers(DataDirectory.Identity identity) {
+    Set<Long> founders = identity.founders().keySet();
+    return founders.size() > 1 && identity.clusterId() == MemberIds.clusterId(founders);
   }
 
   /** Returns the handshake, which tells this task when there is something new. */
@@ -172,14 +181,24 @@ public final class AdmissionRounds {
         addresses.clear();
         return;
       }
-      // At a first start nothing is lost, and a founder that is missing only has to be started.
-      poll.logIfDue(outcomes, incarnation.state().getClusterUsed() ? IF_DATA_ARE_LOST : "");
+      poll.logIfDue(outcomes, advice());
       // Two members that wait wake each other.
       TaskScope.pause(PAUSE.toNanos());
       if (wake.tryAcquire(pause.minus(PAUSE).toNanos(), TimeUnit.NANOSECONDS)) {
         TaskScope.pause(pause.dividedBy(4).toNanos());
       }
     }
+  }
+
+  private String advice() {
+    if (incarnation.state().getClusterUsed()) {
+      return IF_DATA_ARE_LOST;
+    }
+    // At a first start nothing is lost, and a founder that is missing only has to be started.
+    return incarnation
+        .objection()
+        .map(why -> ". This member founds no empty cluster, because " + why)
+        .orElse(rules.unanimous() ? IF_NEW : "");
   }
 
   /** Asks all members once, and admits this one if the answers allow it. Returns them in words. */
@@ -198,7 +217,7 @@ public final class AdmissionRounds {
       incarnation.recordClusterInUse();
     }
     Introduction own =
-        Introduction.newBuilder().setState(incarnation.state()).setLog(standing).build();
+        Introduction.newBuilder().setState(incarnation.introduced()).setLog(standing).build();
 
     Optional<AdmissionRules.Admitted> terms = rules.decide(own, answers);
     if (terms.isPresent() && terms.get().term() == 0 && !asked.containsAll(addresses)) {
@@ -244,7 +263,9 @@ public final class AdmissionRounds {
       return MemberIds.hex(member)
           + (answer.getState().getAdmitted()
               ? " in term " + answer.getLog().getTerm()
-              : " waits as well");
+              : answer.getState().getClusterUsed()
+                  ? " waits as well, and its log says why it founds no cluster"
+                  : " waits as well");
     } catch (IOException e) {
       return String.valueOf(e.getMessage());
     }

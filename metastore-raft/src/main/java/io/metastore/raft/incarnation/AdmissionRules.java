@@ -20,8 +20,8 @@ import java.util.TreeMap;
  * Decision whether a new incarnation may take part in Raft, from answers that the other members
  * gave after it began. Immutable.
  *
- * <p><b>Founding.</b> If a majority of the founders has blank logs and nobody has met a used one,
- * the cluster is new, and nothing was promised.
+ * <p><b>Founding.</b> If all founders have blank logs and nobody has met a used one, the cluster is
+ * new, and nothing was promised. After a restore, and for etcd's installers, a majority is enough.
  *
  * <p><b>Rejoining.</b> Otherwise an earlier incarnation may have voted and confirmed entries. Each
  * such promise went to a candidate or a leader. The answers cover all of them if they come from all

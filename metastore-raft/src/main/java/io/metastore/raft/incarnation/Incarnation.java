@@ -27,6 +27,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +77,8 @@ public final class Incarnation {
   private volatile boolean beganBlank;
   // Changes once.
   private volatile boolean forked;
+  // Set before the peer port opens.
+  private volatile Supplier<Optional<String>> objection = Optional::empty;
 
   private Incarnation(
       @Nullable Path file, IncarnationState stored, WatchedDisk disk, Executor saver) {
@@ -165,6 +168,26 @@ public final class Incarnation {
 
   IncarnationState state() {
     return state.get();
+  }
+
+  /**
+   * Keeps this member, and each that hears it, from founding the cluster while there is a reason.
+   * Nothing is recorded, so the founding goes on when the reason has ended.
+   */
+  public void objectToFounding(Supplier<Optional<String>> reason) {
+    objection = reason;
+  }
+
+  Optional<String> objection() {
+    return objection.get();
+  }
+
+  /** Returns the state by which this member and the others decide on an admission. */
+  IncarnationState introduced() {
+    IncarnationState now = state();
+    return now.getAdmitted() || objection().isEmpty()
+        ? now
+        : now.toBuilder().setClusterUsed(true).build();
   }
 
   /** Returns the leaderships that the last run has recorded. */

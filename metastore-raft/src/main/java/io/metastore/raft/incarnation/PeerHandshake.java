@@ -89,7 +89,7 @@ public final class PeerHandshake implements Handshake {
       // Its log must not become the floor of a member that rejoins.
       throw new IOException("this member stops");
     }
-    IncarnationState state = incarnation.state();
+    IncarnationState state = incarnation.introduced();
     LogHistory history = leaderships.own();
     Introduction.Builder own =
         Introduction.newBuilder()

@@ -7,8 +7,10 @@ import java.util.Set;
  * Each constant is a row. Other code reads the columns, and never compares the constants.
  */
 public enum ClusterEntry {
-  /** A majority of the listed members founds the cluster. */
+  /** All listed members together found the cluster. */
   FOUND(IdSource.DERIVED, Right.FOUND),
+  /** A majority of the listed members founds the cluster, as etcd's installers expect. */
+  FOUND_BY_MAJORITY(IdSource.DERIVED, Right.FOUND, Right.FOUND_WITHOUT_ALL),
   /** The member was added to a running cluster before. */
   ADDED(IdSource.LOOKED_UP),
   /** Like {@link #FOUND}, but the start fails if a listed member is in a cluster without it. */
@@ -39,6 +41,8 @@ public enum ClusterEntry {
   public enum Right {
     /** Found a new cluster with the listed members. */
     FOUND,
+    /** Found it although some listed members do not answer, and so may have data. */
+    FOUND_WITHOUT_ALL,
     /** Add the sender of a join request as a learner. */
     ACCEPT_JOINS,
     /** Ask for its own promotion while it is a learner. */
@@ -65,9 +69,14 @@ public enum ClusterEntry {
     return rights.contains(right);
   }
 
-  /** Returns true if the member sends join requests. Founding then takes all listed members. */
+  /** Returns true if the member sends join requests. */
   public boolean addsItself() {
     return idSource == IdSource.REQUESTED;
+  }
+
+  /** Returns true if founding an empty cluster takes all listed members. */
+  public boolean foundsOnlyWithAll() {
+    return !may(Right.FOUND_WITHOUT_ALL);
   }
 
   /** Returns true if the member is a replica: it serves clients, and never votes. */

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftGroup;
@@ -105,6 +106,7 @@ public final class RatisServer implements AutoCloseable {
    *
    * @param address host and port of this member's peer port, for the other members
    * @param proposals appends an entry that another member has sent to this one as the leader
+   * @param objection returns why this member founds no cluster with others for now
    * @throws IOException if the log cannot be read or written, or the member runs already
    * @throws StartException if the record of its incarnation is damaged
    */
@@ -112,10 +114,12 @@ public final class RatisServer implements AutoCloseable {
       String address,
       RatisStateMachine stateMachine,
       Function<byte[], CompletableFuture<Void>> proposals,
+      Supplier<Optional<String>> objection,
       ScopeTimer timer)
       throws IOException, StartException {
     LogListener listener = stateMachine.listener();
     LocalMember member = member(address, listener, timer);
+    member.incarnation().objectToFounding(objection);
     RatisThreads.disableProcessHandlers();
     PrivateAccess.resolve();
     RatisMetrics.receive(groupName(), options.metrics(), disks.log());

@@ -48,7 +48,9 @@ final class Cluster implements AutoCloseable {
       members.add(create());
     }
     ClusterEntry entry =
-        stage.plan.replicas().selfAdding() ? ClusterEntry.FOUND_OR_FAIL : ClusterEntry.FOUND;
+        stage.plan.replicas().selfAdding()
+            ? ClusterEntry.FOUND_OR_FAIL
+            : ClusterEntry.FOUND_BY_MAJORITY;
     members.forEach(member -> member.configure(options(members, false).withEntry(entry)));
     for (int i = 0; i < stage.plan.replicas().count(); i++) {
       replicas.add(create(ReplicaInvariants.PREFIX + (i + 1), MEMBERS_MAX + i));

@@ -42,7 +42,12 @@ final class WorkingMajority {
       cluster.members().stream().filter(member -> !member.hasLeft()).forEach(cluster::start);
       List<Run> working = working();
       long asked = System.nanoTime();
-      if (!stage.logs.isEveryQuorum(names(working), stage.disks.members(), stage.plan.founders())) {
+      // These founders need all of them, also the one whose disk hangs.
+      boolean unfounded =
+          stage.plan.replicas().selfAdding() && stage.logs.committedVoters().isEmpty();
+      if (unfounded
+          || !stage.logs.isEveryQuorum(
+              names(working), stage.disks.members(), stage.plan.founders())) {
         majoritySince = asked;
         if (asked - began > NOTICING.toNanos()) {
           stage.trace.count("hangs without a working majority");

@@ -9,6 +9,7 @@ import io.metastore.core.message.KnownRun;
 import io.metastore.core.message.LastEntry;
 import io.metastore.core.message.LogStanding;
 import io.metastore.core.message.MemberIncarnation;
+import io.metastore.raft.options.ClusterEntry;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Decisions for member 1, which has a new directory. The incarnation of member n is 100 + n. */
 class AdmissionRulesTest {
@@ -90,6 +92,33 @@ class AdmissionRulesTest {
       }
     }
     assertEquals(admitted, decide(voters, answers).isPresent());
+  }
+
+  /** Each other founder has data or none, and answers or not. All combinations are tried. */
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "FOUND_BY_MAJORITY")
+  void aClusterIsFoundedOnlyIfNoFounderCanHaveData(ClusterEntry way) {
+    for (int voters = 2; voters <= 5; voters++) {
+      var rules = new AdmissionRules(1, Set.copyOf(ids(voters)), way.foundsOnlyWithAll());
+      int sets = 1 << (voters - 1);
+      for (int withData = 0; withData < sets; withData++) {
+        for (int silent = 0; silent < sets; silent++) {
+          Map<Long, Introduction> answers = new HashMap<>();
+          for (int member = 2; member <= voters; member++) {
+            int bit = 1 << (member - 2);
+            var answer = (withData & bit) == 0 ? blank(member, voters) : used(member, voters, 7, 9);
+            if ((silent & bit) == 0) {
+              answers.put((long) member, answer.build());
+            }
+          }
+          var terms = rules.decide(blank(1, voters).build(), answers);
+          assertEquals(
+              withData == 0 && silent == 0,
+              terms.filter(admitted -> admitted.term() == 0).isPresent(),
+              "%d voters, with data %d, silent %d".formatted(voters, withData, silent));
+        }
+      }
+    }
   }
 
   @Test

@@ -16,6 +16,7 @@ final class ClusterEntryTest {
           """
           # way,           ids,       founds, provisionally, adds itself, promotes itself, accepts
           FOUND,           DERIVED,   true,   false,         false,       false,           false
+          FOUND_BY_MAJORITY, DERIVED, true,   false,         false,       false,           false
           ADDED,           LOOKED_UP, false,  false,         false,       false,           false
           FOUND_OR_FAIL,   VERIFIED,  true,   true,          false,       false,           true
           FOUND_OR_JOIN,   REQUESTED, true,   true,          true,        true,            true

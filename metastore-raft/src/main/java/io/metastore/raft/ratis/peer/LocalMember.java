@@ -63,7 +63,10 @@ public record LocalMember(
           .forEach(urls -> seeds.add(PeerUrls.address(urls)));
       seeds.remove(own);
       return new Addresses(
-          options.member().peerSockets(), own, seeds, options.cluster().entry().addsItself());
+          options.member().peerSockets(),
+          own,
+          seeds,
+          options.cluster().entry().foundsOnlyWithAll());
     }
   }
 }

@@ -1,0 +1,110 @@
+package io.metastore.raft.archive;
+
+import io.metastore.api.backup.BackupPlan;
+import io.metastore.api.backup.BackupTarget;
+import io.metastore.backup.archive.ArchiveChoice;
+import io.metastore.backup.archive.SeriesSummary;
+import io.metastore.backup.file.BackupFile;
+import io.metastore.backup.location.Location;
+import io.metastore.core.task.TaskScope;
+import io.metastore.raft.options.FileErrors;
+import io.metastore.raft.options.StartException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Evidence in a member's backups that its cluster is not new. <b>No cluster begins empty unless the
+ * backups of its founders can be read, and show no write.</b> The evidence never keeps a member
+ * from joining the cluster of the members that it lists.
+ *
+ * <p>Thread-safe; one task runs {@link #watch}.
+ */
+public final class EarlierBackups {
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+  private final List<BackupPlan> plans;
+  // Written by the task.
+  private volatile Optional<String> objection;
+
+  /** Creates the evidence without reading a target. */
+  public EarlierBackups(List<BackupPlan> plans) {
+    // An archive that restores its cluster has been read before the founding.
+    this.plans = plans.stream().filter(plan -> !plan.restoresLostCluster()).toList();
+    objection = this.plans.stream().findAny().map(plan -> "its backups have not been read yet");
+  }
+
+  /**
+   * Reads the backups for a member that is about to found a cluster alone.
+   *
+   * @throws StartException if the cluster may not be new
+   */
+  public void requireNone() throws StartException {
+    String refusal = "this member has no data, and founds no empty cluster, because ";
+    try {
+      Optional<String> data = find();
+      if (data.isPresent()) {
+        throw new StartException(
+            refusal + data.get() + ". If its cluster still runs, list the other members instead");
+      }
+    } catch (IOException e) {
+      throw StartException.unavailable(refusal + unreadable(e));
+    }
+  }
+
+  /** Returns why the cluster may not be new, as {@link #watch} has last found. Does not block. */
+  public Optional<String> objection() {
+    return objection;
+  }
+
+  /** Reads the backups until they show a new cluster, or the member is in one. Blocks. */
+  public void watch(BooleanSupplier admitted) throws InterruptedException {
+    while (objection.isPresent() && !admitted.getAsBoolean()) {
+      try {
+        objection = find();
+      } catch (IOException e) {
+        objection = Optional.of(unreadable(e));
+      }
+      TaskScope.pause(INTERVAL.toNanos());
+    }
+  }
+
+  private Optional<String> find() throws IOException {
+    for (BackupPlan plan : plans) {
+      Location target = Location.of(plan.target());
+      if (plan.isArchive() ? archiveHasWrites(target) : snapshotsHaveWrites(target)) {
+        return Optional.of(
+            "its backups in %s have data. Mount its data directory, or restore a backup. To begin empty, move the backups away"
+                .formatted(target));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static String unreadable(IOException e) {
+    return "its backups may have data, and cannot be read: %s. Make them readable, or start once without backups"
+        .formatted(FileErrors.describe(e));
+  }
+
+  private static boolean archiveHasWrites(Location archive) throws IOException {
+    for (SeriesSummary series : ArchiveChoice.in(archive).all()) {
+      // A new store has revision 1, and a series that cannot be read has 0.
+      if (series.revision() != 1) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean snapshotsHaveWrites(Location folder) throws IOException {
+    for (BackupTarget.Entry file : folder.list()) {
+      if (file.name().endsWith(SnapshotFolder.ENDING)
+          && BackupFile.open(folder.resolve(file.name())).header().getRevision() > 1) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

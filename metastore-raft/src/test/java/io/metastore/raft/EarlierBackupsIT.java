@@ -1,0 +1,108 @@
+package io.metastore.raft;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.AutoCluster;
+import io.metastore.api.EmbeddedSetup;
+import io.metastore.api.Metastore;
+import io.metastore.api.backup.BackupPlan;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.UnavailableException;
+import io.metastore.api.file.FileTrees;
+import io.metastore.backup.archive.ArchiveChoice;
+import io.metastore.backup.location.Location;
+import io.metastore.testkit.Await;
+import io.metastore.testkit.network.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** No cluster begins empty beside backups that may have its data. */
+final class EarlierBackupsIT {
+  @TempDir private Path temp;
+  @TempDir private Path backups;
+
+  private EmbeddedSetup alone(BackupPlan plan) {
+    return Metastore.embedded(temp.resolve("alone")).backingUp(plan);
+  }
+
+  private static void assertRefused(String reason, EmbeddedSetup setup) {
+    MetastoreException refusal = assertThrows(MetastoreException.class, () -> setup.open().close());
+    assertTrue(refusal.toString().contains(reason), refusal::toString);
+  }
+
+  private Path saveSnapshot(Metastore store) throws IOException {
+    Path file = backups.resolve("lost-20260101T000000Z.snapshot");
+    store.admin().saveSnapshot(file);
+    return file;
+  }
+
+  @Test
+  void aStoreThatHasLostItsDirectoryIsRefusedBesideItsArchive() throws Exception {
+    BackupPlan plan = BackupPlan.archive(backups.toUri()).withLogInterval(Duration.ofSeconds(1));
+    try (Metastore store = alone(plan).open()) {
+      EmbeddedMembers.write(store);
+      Await.until("the archive has the write", this::isArchived);
+    }
+    alone(plan).open().close();
+    FileTrees.delete(temp.resolve("alone"));
+
+    assertRefused("have data", alone(plan));
+    AutoCluster automatic =
+        AutoCluster.of("test", List.of("127.0.0.1:" + FreePorts.next())).withFounders(1);
+    assertRefused("have data", alone(plan).inCluster(automatic));
+    assertFalse(Node.hasData(temp.resolve("alone")), "a restore needs an empty directory");
+  }
+
+  private boolean isArchived() {
+    try {
+      return ArchiveChoice.in(Location.of(backups)).all().stream()
+          .anyMatch(series -> series.revision() > 1);
+    } catch (IOException stillWritten) {
+      return false;
+    }
+  }
+
+  @Test
+  void onlyBackupsThatShowNoWriteLetAStoreBeginEmpty() throws Exception {
+    assertRefused("cannot be read", alone(BackupPlan.snapshots(temp.resolve("missing").toUri())));
+    try (Metastore unused = Metastore.inMemory().open()) {
+      saveSnapshot(unused);
+    }
+    alone(BackupPlan.snapshots(backups.toUri())).open().close();
+  }
+
+  @Test
+  void oneFoundersBackupsHoldAllBackButKeepNobodyFromReturning() throws Exception {
+    Path snapshot;
+    try (Metastore lost = Metastore.inMemory().open()) {
+      EmbeddedMembers.write(lost);
+      snapshot = saveSnapshot(lost);
+    }
+    try (EmbeddedMembers members = new EmbeddedMembers(temp, "http")) {
+      Metastore a = members.open(members.founder("a", "a", "b"));
+      EmbeddedSetup second =
+          EmbeddedSetup.of(members.options(members.founder("b", "a", "b")))
+              .backingUp(BackupPlan.snapshots(backups.toUri()));
+      try (Metastore b = second.open()) {
+        Metastore impatient = a.withTimeout(TestCluster.ELECTION.multipliedBy(5));
+        assertThrows(UnavailableException.class, () -> impatient.get("k"));
+
+        Files.delete(snapshot);
+        EmbeddedMembers.write(b);
+        saveSnapshot(b);
+      }
+      members.empty("b");
+
+      try (Metastore b = second.open()) {
+        EmbeddedMembers.awaitWritten(b);
+      }
+    }
+  }
+}

@@ -233,11 +233,6 @@
         <version>9.10.1</version>
       </dependency>
       <dependency>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp</artifactId>
-        <version>0.27.0</version>
-      </dependency>
-      <dependency>
         <groupId>com.h2database</groupId>
         <artifactId>h2-mvstore</artifactId>
         <version>2.4.240</version>

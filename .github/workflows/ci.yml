@@ -86,7 +86,6 @@ jobs:
           path: |
             target/ci
             target/verify.log
-            target/behaviour/*.log
             target/planted-bugs
             */target/*-reports
             */*/target/*-reports

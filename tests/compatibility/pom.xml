@@ -11,14 +11,14 @@
 
   <artifactId>metastore-compatibility</artifactId>
   <name>MetaStore :: Compatibility</name>
-  <description>Checks that this build offers everything that earlier releases offered. Nothing of it is shipped.</description>
+  <description>Checks that programs and scripts for the last release work on this build. Nothing of it is shipped.</description>
 
   <properties>
     <!-- All tests are long. -->
     <skipTests>${quick}</skipTests>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <!-- The tests of two releases run at the same time. -->
+    <!-- Two examples run at the same time. -->
     <junit.parallel>
       junit.jupiter.execution.parallel.enabled=true
       junit.jupiter.execution.parallel.config.strategy=fixed
@@ -32,16 +32,6 @@
       <groupId>io.metastore</groupId>
       <artifactId>metastore-junit</artifactId>
       <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.github.siom79.japicmp</groupId>
-      <artifactId>japicmp</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -69,43 +59,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- Records this build as a release, in releases/${metastore.release}. -->
-      <id>record-release</id>
-      <activation>
-        <property>
-          <name>metastore.release</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <phase>package</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>${java.home}/bin/java</executable>
-                  <classpathScope>test</classpathScope>
-                  <arguments>
-                    <argument>-classpath</argument>
-                    <classpath/>
-                    <argument>io.metastore.compatibility.ReleaseRecorder</argument>
-                    <argument>../..</argument>
-                    <argument>releases/${metastore.release}</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -84,6 +84,20 @@
             <metastore.connection>offline=${settings.offline}</metastore.connection>
           </systemPropertyVariables>
         </configuration>
+        <executions>
+          <execution>
+            <!-- .ci/run calls it by this id, and names the release in metastore.manual.release. -->
+            <id>released-manual</id>
+            <phase>none</phase>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <includes>**/ExamplesIT,**/*ExampleIT</includes>
+              <reportsDirectory>${project.build.directory}/released-manual</reportsDirectory>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -33,7 +33,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Upgrades and rollbacks of servers with automatic membership, while a client writes to each. */
-@Tag("faults")
 final class AutoClusterUpgradeIT {
   private static final int VOTERS = 3;
 
@@ -54,6 +53,7 @@ final class AutoClusterUpgradeIT {
   }
 
   @Test
+  @Tag("faults")
   void clusterRollsForwardAndBackByNewPodsAndInPlace() throws Exception {
     Path previous = Releases.require(Releases.PREVIOUS);
     makeDisks(3 * VOTERS);
@@ -76,6 +76,7 @@ final class AutoClusterUpgradeIT {
   }
 
   @Test
+  @Tag("compatibility")
   void aPodThatCanStillBeRolledBackLeavesNoNoteOfItsStop() throws Exception {
     // The last release that would not delete such a note.
     Path previous = Releases.require("0.7.0");

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +64,7 @@ final class MemberFolderIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"--storage=rocksdb", "--storage=memory", "--wal-dir=wal"})
+  @Tag("compatibility")
   void anEarlierDirectoryRollsBackAndIsNotRevived(String flag) throws Exception {
     Path previous = Releases.require("0.7.0");
     serve(previous, "none", "1", flag);
@@ -79,6 +81,7 @@ final class MemberFolderIT {
   }
 
   @Test
+  @Tag("compatibility")
   void aDirectoryThatNeverHadTheFolderOpens() throws Exception {
     Path previous = Releases.require("0.7.0");
     try (ServerProcess server = ServerProcess.launchRelease(previous, folder, FreePorts.next());
@@ -96,6 +99,7 @@ final class MemberFolderIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"--storage=rocksdb", "--wal-dir=wal"})
+  @Tag("compatibility")
   void earlierReleasesRefuseANewMemberUntilTheManualsStep(String flag) throws Exception {
     Path previous = Releases.require("0.7.0");
     // A cluster that this build has founded could not be rolled back at all.

@@ -21,13 +21,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Clusters whose leader has a frozen file system (ADR 41). Each test prints the pause of writes.
  */
-@Tag("faults")
 @SuppressWarnings("NullAway.Init") // Each test calls start first.
 final class FrozenDiskIT {
   private static final String FROZEN = "n1";
@@ -124,6 +121,7 @@ final class FrozenDiskIT {
   }
 
   @Test
+  @Tag("faults")
   void threeOfFiveVotersReplaceTheLeader() throws Exception {
     start(5, Map.of());
     processes.process("n5").kill();
@@ -132,6 +130,7 @@ final class FrozenDiskIT {
   }
 
   @Test
+  @Tag("faults")
   void theLeaderServesReadsUntilAMissingMemberIsBack() throws Exception {
     start(3, Map.of());
     processes.process("n3").kill();
@@ -146,10 +145,19 @@ final class FrozenDiskIT {
     assertWritesReturn("the first answer of the missing member");
   }
 
-  /** Release 0.7.0 ignores the mark of a stalled leader. */
-  @ParameterizedTest
-  @ValueSource(strings = {"0.7.0", Releases.PREVIOUS})
-  void aVoterOfAnEarlierReleaseTakesPart(String release) throws Exception {
+  @Test
+  @Tag("faults")
+  void aVoterOfThePreviousReleaseTakesPart() throws Exception {
+    freezeBeside(Releases.PREVIOUS);
+  }
+
+  @Test
+  @Tag("compatibility")
+  void aVoterThatIgnoresTheMarkOfAStalledLeaderTakesPart() throws Exception {
+    freezeBeside("0.7.0");
+  }
+
+  private void freezeBeside(String release) throws Exception {
     start(3, Map.of("n3", Releases.require(release)));
     frost = disk.freeze();
     assertWritesReturn("the freeze, beside " + release);

@@ -3,6 +3,7 @@ package io.metastore.compatibility;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A process that runs a main class on the jars of this build. */
 final class Jvm implements AutoCloseable {
@@ -22,6 +25,19 @@ final class Jvm implements AutoCloseable {
   private Jvm(Process process, Path output) {
     this.process = process;
     this.output = output;
+  }
+
+  /** Returns a class path with these folders, the jars of this build, and their libraries. */
+  static String classPath(List<Path> classes) {
+    String own =
+        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path", ""));
+    return Stream.concat(
+            classes.stream(),
+            Stream.of(own.split(File.pathSeparator, -1))
+                .filter(entry -> !entry.isEmpty())
+                .map(Path::of))
+        .map(entry -> entry.toAbsolutePath().toString())
+        .collect(Collectors.joining(File.pathSeparator));
   }
 
   /**
@@ -42,7 +58,7 @@ final class Jvm implements AutoCloseable {
                 "-XX:+UseSerialGC",
                 "--enable-native-access=ALL-UNNAMED",
                 "-cp",
-                ClassPath.join(classes, ClassPath.all())));
+                classPath(classes)));
     command.addAll(arguments);
     Path output = Files.createTempFile(folder, "output-", ".txt");
     return new Jvm(

@@ -1,35 +1,37 @@
 package io.metastore.compatibility;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** The artifacts, commands, flags, exit codes, routes and metrics of this build may only grow. */
+/** No artifact, command, flag, exit code, route or metric of the last release goes by accident. */
 final class OffersIT {
-  private static Set<String> present;
+  private static final Path RELEASED = Path.of("offers.txt");
 
-  @BeforeAll
-  static void askThisBuild() throws Exception {
-    present = ReleaseRecorder.offers(Path.of("../.."));
-  }
+  /** A release copies this file over the other one. */
+  private static final Path PRESENT = Path.of("target/offers.txt");
 
-  @ParameterizedTest
-  @MethodSource("io.metastore.compatibility.Release#all")
-  void everyOfferOfAReleaseIsKept(Release release) throws IOException {
-    List<String> released = Release.lines(release.offers());
-    assertFalse(released.isEmpty(), release + " offers nothing");
-    List<String> gone = released.stream().filter(offer -> !present.contains(offer)).toList();
-    assertTrue(
-        gone.isEmpty(),
-        () ->
-            "this build lacks what release %s offered; keep it and deprecate it:\n  %s\n"
-                .formatted(release, String.join("\n  ", gone)));
+  @Test
+  void everyOfferOfTheLastReleaseIsKept(@TempDir Path folder) throws Exception {
+    Set<String> present = new TreeSet<>();
+    ArtifactOffers.addTo(present, Path.of("../.."));
+    CommandOffers.addTo(present);
+    ServerOffers.addTo(present, folder);
+    Files.write(PRESENT, present);
+
+    List<String> released = Files.readAllLines(RELEASED);
+    assertFalse(released.isEmpty(), RELEASED + " is empty");
+    assertEquals(
+        List.of(),
+        released.stream().filter(offer -> !present.contains(offer)).toList(),
+        "this build lacks offers of the last release. If users gain from that, delete their lines"
+            + " in tests/compatibility/offers.txt, and give the upgrade step in the changelog");
   }
 }

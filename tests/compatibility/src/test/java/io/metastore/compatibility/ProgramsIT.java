@@ -2,6 +2,7 @@ package io.metastore.compatibility;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.metastore.api.storage.StorageEngineProvider;
 import java.io.IOException;
@@ -12,37 +13,23 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.spi.ToolProvider;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
-import org.junit.jupiter.api.Tag;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Programs of each release, compiled against its signatures and run on the jars of this build. */
+/**
+ * Examples of the last release, compiled against this build and run on it. They come from the
+ * release's distribution, which {@code .ci/previous-release} builds.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 final class ProgramsIT {
-  private static final String OLDER = "io.metastore.compatibility.Release#older";
-
   @TempDir Path folder;
 
   @Test
   void embeddingExampleAndItsMetastoreTestRun() throws Exception {
-    assertEmbeddingExampleRuns(Release.newest());
-  }
-
-  @ParameterizedTest
-  @MethodSource(OLDER)
-  @Tag("examples")
-  void embeddingExampleOfAnOlderReleaseRunsToo(Release release) throws Exception {
-    assertEmbeddingExampleRuns(release);
-  }
-
-  private void assertEmbeddingExampleRuns(Release release) throws Exception {
-    Path classes = compile(release, example(release, "embedding"));
+    Path classes = compile("embedding");
     assertTrue(Jvm.run(folder, classes, "example.Hello", "hello").contains("hello"));
     assertEquals(
         List.of(
@@ -55,93 +42,47 @@ final class ProgramsIT {
         Jvm.run(folder, classes, "example.Jobs", "jobs").stream()
             .filter(line -> line.matches("(added )?/jobs/.*"))
             .toList());
-    assertEquals(1, testsPassed(release, classes, "example.JobsTest"));
+    assertEquals(1, testsPassed(classes, "example.JobsTest"));
   }
 
   @Test
   void exampleEnginePassesItsContractTest() throws Exception {
-    assertEnginePasses(Release.newest());
-  }
-
-  @ParameterizedTest
-  @MethodSource(OLDER)
-  @Tag("examples")
-  void exampleEngineOfAnOlderReleasePassesToo(Release release) throws Exception {
-    assertEnginePasses(release);
-  }
-
-  private void assertEnginePasses(Release release) throws Exception {
-    Path classes = compile(release, example(release, "engine-mvstore"));
+    Path classes = compile("engine-mvstore");
     // The example declares its provider in its module descriptor, which a class path ignores.
     Files.writeString(
         Files.createDirectories(classes.resolve("META-INF/services"))
             .resolve(StorageEngineProvider.class.getName()),
         "example.mvstore.MvStoreEngineProvider");
-    int passed = testsPassed(release, classes, "example.mvstore.MvStoreEngineTest");
+    int passed = testsPassed(classes, "example.mvstore.MvStoreEngineTest");
     assertTrue(passed > 80, () -> "only " + passed + " tests");
   }
 
-  @Test
-  void programsPrintWhatTheyPrintedThen() throws Exception {
-    assertProgramsPrintTheSame(Release.newest());
-  }
-
-  @ParameterizedTest
-  @MethodSource(OLDER)
-  @Tag("examples")
-  void programsOfAnOlderReleasePrintTheSameToo(Release release) throws Exception {
-    assertProgramsPrintTheSame(release);
-  }
-
-  /** The lines of a program begin with {@code "- "}, which tells them from the log. */
-  private void assertProgramsPrintTheSame(Release release) throws Exception {
-    for (Path source : Release.files(release.programs())) {
-      String name = source.getFileName().toString().replace(".java", "");
-      if (source.toString().endsWith(".java")) {
-        assertEquals(
-            Files.readAllLines(source.resolveSibling(name + ".txt")),
-            Jvm.run(folder, compile(release, List.of(source)), name).stream()
-                .filter(line -> line.startsWith("- "))
-                .toList());
-      }
-    }
-  }
-
-  private int testsPassed(Release release, Path classes, String test) throws Exception {
-    List<String> arguments = new ArrayList<>(List.of(TestRunner.class.getName(), test));
-    arguments.addAll(Release.lines(release.stricterTests()));
-    return Jvm.run(folder, classes, arguments.toArray(String[]::new)).stream()
+  private int testsPassed(Path classes, String test) throws Exception {
+    return Jvm.run(folder, classes, TestRunner.class.getName(), test).stream()
         .filter(line -> line.startsWith(TestRunner.PASSED))
         .mapToInt(line -> Integer.parseInt(line.substring(TestRunner.PASSED.length())))
         .sum();
   }
 
-  /** Unpacks the sources of an example, for the class path. */
-  private List<Path> example(Release release, String project) throws IOException {
-    List<Path> sources = new ArrayList<>();
-    try (ZipFile zip = new ZipFile(release.examples().toFile())) {
-      for (ZipEntry entry : zip.stream().toList()) {
-        if (entry.getName().startsWith(project + "/") && !entry.getName().endsWith("-info.java")) {
-          Path source = folder.resolve(Path.of(entry.getName()).getFileName());
-          Files.copy(zip.getInputStream(entry), source);
-          sources.add(source);
-        }
-      }
+  /** Returns the sources of an example, for the class path. */
+  private static List<String> sources(String project) throws IOException {
+    String release = Files.readAllLines(Path.of("releases.txt")).getLast().split(" ", 2)[0];
+    Path example = Path.of("../../target/releases", release, "examples", project);
+    assumeTrue(Files.isDirectory(example), example + " is missing; .ci/previous-release builds it");
+    try (Stream<Path> files = Files.walk(example)) {
+      return files
+          .map(Path::toString)
+          .filter(file -> file.endsWith(".java") && !file.endsWith("-info.java"))
+          .toList();
     }
-    return sources;
   }
 
-  private Path compile(Release release, List<Path> sources) throws IOException {
+  private Path compile(String project) throws IOException {
     Path classes = Files.createTempDirectory(folder, "classes-");
     List<String> arguments =
         new ArrayList<>(
-            List.of(
-                "-proc:none",
-                "-d",
-                classes.toString(),
-                "-cp",
-                ClassPath.join(Release.files(release.api()), ClassPath.libraries())));
-    sources.forEach(source -> arguments.add(source.toString()));
+            List.of("-proc:none", "-d", classes.toString(), "-cp", Jvm.classPath(List.of())));
+    arguments.addAll(sources(project));
     StringWriter output = new StringWriter();
     PrintWriter printer = new PrintWriter(output);
     int status =

@@ -39,19 +39,15 @@ final class ServerOffers {
   static void addTo(Set<String> offers, Path folder) throws Exception {
     String url = "http://127.0.0.1:" + FreePorts.next();
     List<String> arguments =
-        new ArrayList<>(
-            List.of(
-                "io.metastore.app.Main",
-                "--storage=memory",
-                "--listen-client-urls=" + url,
-                "--listen-peer-urls=http://127.0.0.1:" + FreePorts.next()));
-    // Flags that add metrics. The recorder also runs on releases that lack them.
-    for (String flag :
-        List.of("--metrics=extensive", "--snapshot-dir=snapshots", "--archive-dir=archive")) {
-      if (offers.contains("flag metastore serve " + flag.substring(0, flag.indexOf('=')))) {
-        arguments.add(flag);
-      }
-    }
+        List.of(
+            "io.metastore.app.Main",
+            "--storage=memory",
+            "--listen-client-urls=" + url,
+            "--listen-peer-urls=http://127.0.0.1:" + FreePorts.next(),
+            // These flags add metrics.
+            "--metrics=extensive",
+            "--snapshot-dir=snapshots",
+            "--archive-dir=archive");
     try (Jvm server = Jvm.start(folder, List.of(), arguments);
         HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
       Await.until("the server serves", () -> !server.isAlive() || server.output().contains("Try "));

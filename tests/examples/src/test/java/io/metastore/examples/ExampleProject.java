@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 record ExampleProject(Path folder) {
   /** Copies a project, and gives Maven there the local repository {@code ../repository}. */
   static ExampleProject copy(String name, Path folder) throws IOException {
-    Path source = Path.of("../../examples").resolve(name);
+    Path source = Manual.file("examples").resolve(name);
     try (Stream<Path> files = Files.walk(source)) {
       for (Path file : files.toList()) {
         Path relative = source.relativize(file);
@@ -25,6 +25,10 @@ record ExampleProject(Path folder) {
           Files.copy(file, folder.resolve(relative.toString()));
         }
       }
+    }
+    Path pom = folder.resolve("pom.xml");
+    if (Files.exists(pom)) {
+      Files.writeString(pom, Manual.upgrade(Files.readString(pom)));
     }
     boolean offline = System.getProperty("metastore.connection", "").equals("offline=true");
     Files.writeString(

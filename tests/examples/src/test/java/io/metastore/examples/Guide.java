@@ -18,7 +18,7 @@ record Guide(String file) {
   List<String> commands(String text) throws IOException {
     List<String> commands =
         BLOCK
-            .matcher(Files.readString(Path.of("../..", file)))
+            .matcher(Files.readString(Manual.file(file)))
             .results()
             .flatMap(block -> block.group(1).lines())
             .filter(line -> line.contains(text))

@@ -1,7 +1,6 @@
 package io.metastore.core.tls;
 
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -49,7 +48,7 @@ final class AuthorityExpiry {
         return; // spares most handshakes the check of a signature
       }
       for (X509Certificate authority : named) {
-        if (authority.equals(shown) || hasSigned(authority, shown)) {
+        if (authority.equals(shown) || AuthorityLimits.hasSigned(authority, shown)) {
           used.add(authority.getPublicKey());
           return;
         }
@@ -85,14 +84,5 @@ final class AuthorityExpiry {
   private static boolean isNamed(X509Certificate authority, X509Certificate shown) {
     return authority.getSubjectX500Principal().equals(shown.getIssuerX500Principal())
         || authority.equals(shown);
-  }
-
-  private static boolean hasSigned(X509Certificate authority, X509Certificate certificate) {
-    try {
-      certificate.verify(authority.getPublicKey());
-      return true;
-    } catch (GeneralSecurityException otherKey) {
-      return false;
-    }
   }
 }

@@ -2,6 +2,7 @@ package io.metastore.core.tls;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.CRLException;
 import java.security.cert.CertificateException;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
 
 /** Reader of certificates and of lists of revoked certificates. */
@@ -22,6 +24,8 @@ final class Certificates {
   /** Types of blocks with authorities. etcd looks at the content only. */
   private static final Set<String> AUTHORITY =
       Set.of(CERTIFICATE, "X509 " + CERTIFICATE, "TRUSTED " + CERTIFICATE);
+
+  private static final Pattern LIST_END = Pattern.compile("^[^#]*-END [^-]*CRL-");
 
   private static final byte[] STAND_IN_NAME = new X500Principal("CN=unreadable").getEncoded();
 
@@ -141,23 +145,47 @@ final class Certificates {
   }
 
   /**
-   * Returns the lists of revoked certificates in a PEM or DER file, at least one.
+   * Returns the lists of revoked certificates in a PEM or DER file, at least one. Unlike a lost
+   * authority, a lost list lets clients in, so no damage is passed over.
    *
    * @throws TlsException if there is none, or one is damaged
    */
   static List<X509CRL> readRevocations(Path file, FileContents contents) throws TlsException {
     List<X509CRL> found = new ArrayList<>();
     try {
-      factory()
-          .generateCRLs(new ByteArrayInputStream(contents.bytes(file)))
-          .forEach(list -> found.add((X509CRL) list));
-    } catch (CRLException | CertificateException e) {
+      for (byte[] list : revocationLists(file, contents)) {
+        found.add((X509CRL) factory().generateCRL(new ByteArrayInputStream(list)));
+      }
+    } catch (CRLException | CertificateException | IOException e) {
       throw new TlsException(file, "is not a certificate revocation list: " + e.getMessage());
     }
     if (found.isEmpty()) {
       throw new TlsException(file, "contains no certificate revocation list");
     }
     return found;
+  }
+
+  private static List<byte[]> revocationLists(Path file, FileContents contents)
+      throws TlsException, IOException {
+    byte[] bytes = contents.bytes(file);
+    String text = new String(bytes, StandardCharsets.ISO_8859_1);
+    // The signature of a list in DER has a zero byte, and so has every text in UTF-16.
+    if (text.indexOf(0) >= 0) {
+      if (bytes[0] != Der.SEQUENCE) {
+        throw new TlsException(file, "is in UTF-16 or DER, or partly so; save it as ASCII text");
+      }
+      return Der.parts(Der.sequence(bytes));
+    }
+    List<byte[]> lists = new ArrayList<>();
+    for (PemBlock block : contents.blocks(file)) {
+      if (block.type().endsWith("CRL")) {
+        lists.add(block.content());
+      }
+    }
+    if (text.lines().filter(LIST_END.asPredicate()).count() > lists.size()) {
+      throw new TlsException(file, "has a list without its BEGIN line; copy the list again");
+    }
+    return lists;
   }
 
   private static CertificateFactory factory() throws CertificateException {

@@ -15,13 +15,13 @@ import java.util.function.Predicate;
 final class OpenConnections {
   private static final int CLEANING_MIN = 64;
 
-  private final Map<TlsConnection, X509Certificate> certificates = new ConcurrentHashMap<>();
+  private final Map<TlsConnection, List<X509Certificate>> certificates = new ConcurrentHashMap<>();
 
   /** Number of connections at which closed ones are removed: twice the number that stayed last. */
   private final AtomicInteger cleaningSize = new AtomicInteger(CLEANING_MIN);
 
-  void add(X509Certificate certificate, TlsConnection connection) {
-    certificates.put(connection, certificate);
+  void add(List<X509Certificate> chain, TlsConnection connection) {
+    certificates.put(connection, chain);
     if (certificates.size() >= cleaningSize.get()) {
       certificates.keySet().removeIf(known -> !known.isOpen());
       cleaningSize.set(Math.max(CLEANING_MIN, 2 * certificates.size()));
@@ -32,8 +32,8 @@ final class OpenConnections {
   int endRevoked(Predicate<X509Certificate> revoked) {
     List<TlsConnection> ended = new ArrayList<>();
     certificates.forEach(
-        (connection, certificate) -> {
-          if (connection.isOpen() && revoked.test(certificate)) {
+        (connection, chain) -> {
+          if (connection.isOpen() && chain.stream().anyMatch(revoked)) {
             ended.add(connection);
           }
         });

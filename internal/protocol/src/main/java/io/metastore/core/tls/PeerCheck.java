@@ -1,5 +1,6 @@
 package io.metastore.core.tls;
 
+import io.metastore.core.tls.AuthorityLimits.Use;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Check of the certificate of the other side: first by the JDK (signatures, validity, purpose and,
- * for servers, the host name), then against the revocations and the allowed names. Thread-safe.
+ * for servers, the host name), then against the revocations, the allowed names and the {@link
+ * AuthorityLimits}. Thread-safe.
  */
 final class PeerCheck extends X509ExtendedTrustManager {
   /** Call of the JDK's check. */
@@ -29,10 +31,6 @@ final class PeerCheck extends X509ExtendedTrustManager {
   private interface JdkCheck {
     void run(X509Certificate[] chain) throws CertificateException;
   }
-
-  // Identifiers of permitted uses.
-  private static final String SERVER_USE = "1.3.6.1.5.5.7.3.1";
-  private static final String ANY_USE = "2.5.29.37.0";
 
   private static final String NOT_TRUSTED = "was not issued by a trusted authority";
 
@@ -108,12 +106,26 @@ final class PeerCheck extends X509ExtendedTrustManager {
   private void checkClient(X509Certificate[] chain, JdkCheck check) throws CertificateException {
     check(chain, check);
     checkUse(chain[0]);
+    checkLimits(chain, rules.serversOnly() ? List.of(Use.CLIENT, Use.SERVER) : List.of(Use.CLIENT));
+  }
+
+  private void checkLimits(X509Certificate[] chain, List<Use> uses) throws CertificateException {
+    if (rules.verified() == TrustOptions.Verified.NONE) {
+      return;
+    }
+    // A program's own trust manager need not name its authorities.
+    Optional<String> unknown = rules.authorities().map(file -> NOT_TRUSTED);
+    Optional<String> refusal =
+        AuthorityLimits.refusal(List.of(chain), List.of(jdk.getAcceptedIssuers()), uses, unknown);
+    if (refusal.isPresent()) {
+      throw new CertificateException(describe(chain[0]) + refusal.get());
+    }
   }
 
   private void checkUse(X509Certificate own) throws CertificateException {
     if (rules.serversOnly()
         && rules.verified() != TrustOptions.Verified.NONE
-        && !isForServers(own)) {
+        && !Use.SERVER.isPermittedBy(own)) {
       throw new CertificateException(
           describe(own) + "is for clients only: its extended key usage lacks serverAuth");
     }
@@ -131,21 +143,13 @@ final class PeerCheck extends X509ExtendedTrustManager {
       X509Certificate[] chain, String authType, @Nullable SSLSession handshake, JdkCheck withHost)
       throws CertificateException {
     Optional<String> host = ServerNames.refusedByJdk(handshake);
-    if (host.isEmpty()) {
-      check(chain, withHost);
-      return;
-    }
-    check(
-        chain,
+    JdkCheck withOwnHostCheck =
         shown -> {
           jdk.checkServerTrusted(shown, authType);
-          ServerNames.check(chain[0], host.get());
-        });
-  }
-
-  private static boolean isForServers(X509Certificate certificate) throws CertificateException {
-    List<String> uses = certificate.getExtendedKeyUsage();
-    return uses == null || uses.contains(SERVER_USE) || uses.contains(ANY_USE);
+          ServerNames.check(chain[0], host.orElseThrow());
+        };
+    check(chain, host.isEmpty() ? withHost : withOwnHostCheck);
+    checkLimits(chain, List.of(Use.SERVER));
   }
 
   private void checkSource(X509Certificate own, InetAddress source) throws CertificateException {
@@ -242,6 +246,7 @@ final class PeerCheck extends X509ExtendedTrustManager {
   public void checkServerTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
     check(chain, shown -> jdk.checkServerTrusted(shown, authType));
+    checkLimits(chain, List.of(Use.SERVER));
   }
 
   @Override

@@ -10,7 +10,9 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
@@ -218,22 +220,22 @@ public final class TlsCredentials implements AutoCloseable {
   }
 
   /**
-   * Ends a connection when the certificate of its other side is revoked. Has no effect if the other
+   * Ends a connection when a certificate of its other side is revoked. Has no effect if the other
    * side has shown none.
    */
   public void endWhenRevoked(SSLSession session, TlsConnection connection) {
     try {
-      if (session.getPeerCertificates()[0] instanceof X509Certificate certificate) {
-        endWhenRevoked(certificate, connection);
-      }
+      endWhenRevoked(
+          Stream.of(session.getPeerCertificates()).map(X509Certificate.class::cast).toList(),
+          connection);
     } catch (SSLPeerUnverifiedException e) {
       LOG.trace("connection without a certificate", e);
     }
   }
 
-  void endWhenRevoked(X509Certificate certificate, TlsConnection connection) {
-    connections.add(certificate, connection);
-    if (material.check().isRevoked(certificate)) {
+  void endWhenRevoked(List<X509Certificate> chain, TlsConnection connection) {
+    connections.add(chain, connection);
+    if (chain.stream().anyMatch(material.check()::isRevoked)) {
       connection.end(); // the files have changed during the handshake
     }
   }

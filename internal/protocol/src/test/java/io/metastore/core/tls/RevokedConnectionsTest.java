@@ -51,8 +51,8 @@ final class RevokedConnectionsTest {
     try (TlsCredentials port = TlsCredentials.load("tests", options, InstantSource.system())) {
       Connection kept = new Connection();
       Connection ended = new Connection();
-      port.endWhenRevoked(good.certificate(), kept);
-      port.endWhenRevoked(stolen.certificate(), ended);
+      port.endWhenRevoked(List.of(good.certificate()), kept);
+      port.endWhenRevoked(List.of(stolen.certificate()), ended);
       files.revocations(authority, stolen.certificate());
       port.follow();
       port.follow();
@@ -60,7 +60,7 @@ final class RevokedConnectionsTest {
       assertFalse(ended.isOpen());
 
       Connection late = new Connection();
-      port.endWhenRevoked(stolen.certificate(), late);
+      port.endWhenRevoked(List.of(stolen.certificate()), late);
       assertFalse(late.isOpen(), "revoked during the handshake");
     }
   }

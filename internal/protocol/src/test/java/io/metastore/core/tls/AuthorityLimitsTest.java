@@ -1,0 +1,189 @@
+package io.metastore.core.tls;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.core.tls.TrustOptions.Verified;
+import java.io.ByteArrayInputStream;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Certificates at the limits of their authorities, with the verdicts of Go's crypto/x509. */
+final class AuthorityLimitsTest {
+  private static final byte[] AUTHORITY = extension("551d13", hex("30030101ff"));
+  private static final byte[] LAST_AUTHORITY = extension("551d13", hex("30060101ff020100"));
+  private static final byte[] FOR_SERVERS = extension("551d25", hex("300a06082b06010505070301"));
+  private static final byte[] FOR_CLIENTS = extension("551d25", hex("300a06082b06010505070302"));
+  private static final byte[] NO_AUTHORITY = extension("551d13", hex("3000"));
+  private static final TrustOptions RULES = TrustOptions.of(Verified.BOTH, Path.of("ca.crt"));
+
+  private Instant end = Instant.now().plus(Duration.ofDays(1));
+
+  private static byte[] hex(String text) {
+    return HexFormat.of().parseHex(text);
+  }
+
+  private static byte[] extension(String identifier, byte[] value) {
+    return Der.sequence(Der.identifier(identifier), Der.value(Der.OCTET_STRING, value));
+  }
+
+  private CertifiedKey issue(@Nullable CertifiedKey issuer, String name, byte[]... extensions)
+      throws Exception {
+    return issue(issuer, CertifiedKey.newKey(), name, extensions);
+  }
+
+  private CertifiedKey issue(
+      @Nullable CertifiedKey issuer, KeyPair keys, String name, byte[]... extensions)
+      throws Exception {
+    X500Principal subject = new X500Principal("CN=" + name + ",O=shop");
+    byte[] algorithm = KeyAlgorithm.ECDSA.signatureIdentifier();
+    byte[] content =
+        Der.sequence(
+            Der.value(Der.CONTEXT | Der.CONSTRUCTED, Der.integer(BigInteger.TWO)),
+            Der.integer(BigInteger.TEN),
+            algorithm,
+            (issuer == null ? subject : issuer.certificate().getSubjectX500Principal())
+                .getEncoded(),
+            Der.sequence(Der.time(end.minus(Duration.ofDays(9))), Der.time(end)),
+            subject.getEncoded(),
+            keys.getPublic().getEncoded(),
+            Der.value(Der.CONTEXT | Der.CONSTRUCTED | 3, Der.sequence(extensions)));
+    byte[] signed =
+        KeyAlgorithm.ECDSA.sign(issuer == null ? keys.getPrivate() : issuer.key(), content);
+    var encoded = new ByteArrayInputStream(Der.sequence(content, algorithm, Der.bits(signed)));
+    return new CertifiedKey(
+        (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(encoded),
+        keys.getPrivate());
+  }
+
+  private static X509Certificate[] chain(CertifiedKey... keys) {
+    return Stream.of(keys).map(CertifiedKey::certificate).toArray(X509Certificate[]::new);
+  }
+
+  private static PeerCheck trusting(TrustOptions rules, CertifiedKey... authorities)
+      throws Exception {
+    return new PeerCheck(TlsMaterial.jdkCheck(List.of(chain(authorities))), List.of(), rules);
+  }
+
+  private static Executable client(PeerCheck check, CertifiedKey... keys) {
+    return () -> check.checkClientTrusted(chain(keys), "EC");
+  }
+
+  private static Executable server(PeerCheck check, CertifiedKey... keys) {
+    return () -> check.checkServerTrusted(chain(keys), "UNKNOWN");
+  }
+
+  private static void assertRefused(String reason, Executable check) {
+    String message = assertThrows(CertificateException.class, check).toString();
+    assertTrue(message.contains(reason), message);
+  }
+
+  @Test
+  void theUsageOfEveryAuthorityCounts() throws Throwable {
+    CertifiedKey root = issue(null, "ca", AUTHORITY);
+    CertifiedKey web = issue(root, "web", AUTHORITY, FOR_SERVERS);
+    CertifiedKey staff = issue(root, "staff", AUTHORITY, FOR_CLIENTS);
+    CertifiedKey ofWeb = issue(web, "root", NO_AUTHORITY);
+    CertifiedKey ofStaff = issue(staff, "ada", NO_AUTHORITY);
+
+    for (PeerCheck check : List.of(trusting(RULES, root), trusting(RULES, web, staff))) {
+      server(check, ofWeb, web).execute();
+      client(check, ofStaff, staff, root).execute();
+      assertRefused("clientAuth", client(check, ofWeb, web));
+      assertRefused("serverAuth", server(check, ofStaff, staff));
+    }
+    assertRefused("serverAuth", client(trusting(RULES.withServersOnly(), root), ofStaff, staff));
+  }
+
+  @Test
+  void pathLengthAndValidityOfTheTrustedAuthorityCount() throws Throwable {
+    CertifiedKey root = issue(null, "ca", LAST_AUTHORITY);
+    CertifiedKey middle = issue(root, "middle", AUTHORITY);
+    CertifiedKey app = issue(root, "app", NO_AUTHORITY);
+
+    client(trusting(RULES, root), app, root).execute();
+    assertRefused(
+        "authorities below",
+        client(trusting(RULES, root), issue(middle, "app", NO_AUTHORITY), middle));
+
+    end = Instant.now().minusSeconds(60);
+    CertifiedKey expired = issue(null, TestFiles.keys(root), "ca", AUTHORITY);
+    assertRefused("expired", client(trusting(RULES, expired), app));
+    client(trusting(RULES, expired, root), app, expired).execute();
+  }
+
+  @Test
+  void aCertificateThatIsTrustedItselfNeedsNoAuthority() throws Throwable {
+    CertifiedKey own = issue(issue(null, "ca", AUTHORITY), "app", NO_AUTHORITY);
+
+    client(trusting(RULES, own), own).execute();
+    assertThrows(
+        CertificateException.class, client(trusting(RULES, own), issue(own, "root", NO_AUTHORITY)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 2, shop.example, 2, app.SHOP.example, true",
+    "0, 2, shop.example, 2, shop.example, true",
+    "0, 2, shop.example, 2, *.shop.example, true",
+    "0, 2, shop.example, 7, 10.0.0.1, true",
+    "0, 2, shop.example, 2, myshop.example, false",
+    "1, 2, db.shop.example, 2, app.shop.example, true",
+    "1, 2, db.shop.example, 2, a.db.shop.example, false",
+    "1, 2, db.shop.example, 2, *.shop.example, false",
+    "0, 2, .shop.example, 2, app.shop.example, true",
+    "0, 2, .shop.example, 2, shop.example, false",
+    "0, 7, 0a000000ffffff00, 7, 10.0.0.9, true",
+    "0, 7, 0a000000ffffff00, 7, 10.0.1.9, false",
+    "0, 7, 0a000000ffffff00, 7, ::1, false",
+    "0, 1, shop.example, 1, ada@shop.example, true",
+    "0, 1, bob@shop.example, 1, ada@shop.example, false",
+    "0, 6, shop.example, 6, spiffe://shop.example/app, true",
+    "0, 6, shop.example, 6, spiffe://other.example/shop.example, false",
+    "0, 4, O=shop, 2, app.example, true",
+    "0, 4, O=other, 2, app.example, false"
+  })
+  void theNamesOfTheTrustedAuthorityCount(
+      int list, int kind, String base, int nameKind, String name, boolean accepted)
+      throws Throwable {
+    byte[] encoded =
+        switch (kind) {
+          case 4 ->
+              Der.value(Der.CONTEXT | Der.CONSTRUCTED | kind, new X500Principal(base).getEncoded());
+          case 7 -> Der.value(Der.CONTEXT | kind, hex(base));
+          default -> Der.value(Der.CONTEXT | kind, base.getBytes(US_ASCII));
+        };
+    byte[] limits =
+        Der.sequence(Der.value(Der.CONTEXT | Der.CONSTRUCTED | list, Der.sequence(encoded)));
+    CertifiedKey root = issue(null, "ca", AUTHORITY, extension("551d1e", limits));
+    byte[] own = nameKind == 7 ? InetAddress.getByName(name).getAddress() : name.getBytes(US_ASCII);
+    byte[] names = extension("551d11", Der.sequence(Der.value(Der.CONTEXT | nameKind, own)));
+    CertifiedKey app = issue(root, "root", names);
+    PeerCheck check = trusting(RULES, root);
+
+    for (Executable side : List.of(client(check, app), server(check, app))) {
+      if (accepted) {
+        side.execute();
+      } else {
+        assertRefused("may not issue for", side);
+      }
+    }
+  }
+}

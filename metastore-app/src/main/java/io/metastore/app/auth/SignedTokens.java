@@ -1,10 +1,13 @@
 package io.metastore.app.auth;
 
+import static java.util.function.Predicate.not;
+
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.core.auth.AuthState;
 import io.metastore.core.auth.AuthStore;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.auth.Tokens;
@@ -15,6 +18,8 @@ import io.metastore.protocol.logging.LogLine;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HexFormat;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jose4j.jwa.AlgorithmConstraints;
 import org.jose4j.jws.JsonWebSignature;
@@ -23,6 +28,7 @@ import org.jose4j.jwt.MalformedClaimException;
 import org.jose4j.jwt.NumericDate;
 import org.jose4j.jwt.consumer.InvalidJwtException;
 import org.jose4j.lang.JoseException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +38,9 @@ import org.slf4j.LoggerFactory;
  * the same key. Every change of users or roles makes all earlier tokens stale, because nobody could
  * revoke them otherwise (behaviour 67 of the contract; etcd {@code server/auth/jwt.go}).
  *
+ * <p>As in etcd, a stale token may still administer, so that one login serves for several changes.
+ * The further claim {@code credential} ends that when the user's password is replaced.
+ *
  * <p>Thread-safe. A signature takes up to a millisecond of processor time on the calling thread.
  */
 public final class SignedTokens implements Tokens {
@@ -39,6 +48,7 @@ public final class SignedTokens implements Tokens {
 
   private static final String USER = "username";
   private static final String REVISION = "revision";
+  private static final String CREDENTIAL = "credential";
 
   /** Maximum number of verified tokens whose signature is not verified again. */
   private static final int VERIFIED_MAX = 10_000;
@@ -50,7 +60,8 @@ public final class SignedTokens implements Tokens {
       CacheBuilder.newBuilder().maximumSize(VERIFIED_MAX).build();
 
   /** Contents of a token whose signature is right. */
-  private record Claims(Identity identity, Instant start, Instant end) {
+  private record Claims(
+      Identity identity, @Nullable String credential, Instant start, Instant end) {
     boolean isValidAt(Instant time) {
       return time.isBefore(end) && !time.isBefore(start);
     }
@@ -80,9 +91,25 @@ public final class SignedTokens implements Tokens {
       return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.INVALID_AUTH_TOKEN));
     }
     Identity identity = claims.identity();
-    return identity.revision() <= auth.state().revision()
+    AuthState state = auth.state();
+    if (identity.revision() < state.revision()
+        && claims.credential() != null
+        && credential(state, identity.user())
+            .filter(not(claims.credential()::equals))
+            .isPresent()) {
+      return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.AUTH_OLD_REVISION));
+    }
+    return identity.revision() <= state.revision()
         ? CompletableFuture.completedFuture(identity)
         : afterChange(identity);
+  }
+
+  /** Returns a digest of a user's hash. It allows no guesses, because it does not show the salt. */
+  private static Optional<String> credential(AuthState state, String user) {
+    return state
+        .user(user)
+        .map(known -> TokenDigest.of(known.getPassword().toStringUtf8()))
+        .map(digest -> HexFormat.of().formatHex(digest.toByteArray(), 0, Long.BYTES));
   }
 
   /** Waits until this member knows the users and roles for which a token was made. */
@@ -119,6 +146,7 @@ public final class SignedTokens implements Tokens {
     NumericDate end = claims.getExpirationTime();
     return new Claims(
         new Identity(user, revision.longValue(), true),
+        claims.getClaimValue(CREDENTIAL, String.class),
         start == null ? Instant.MIN : Instant.ofEpochSecond(start.getValue()),
         end == null ? Instant.MAX : Instant.ofEpochSecond(end.getValue()));
   }
@@ -142,6 +170,7 @@ public final class SignedTokens implements Tokens {
     JwtClaims claims = new JwtClaims();
     claims.setClaim(USER, user);
     claims.setClaim(REVISION, revision);
+    credential(auth.state(), user).ifPresent(digest -> claims.setClaim(CREDENTIAL, digest));
     claims.setExpirationTime(
         NumericDate.fromSeconds(clock.instant().plus(key.ttl()).getEpochSecond()));
     JsonWebSignature signature = new JsonWebSignature();

@@ -10,6 +10,7 @@ import io.metastore.app.audit.AuditLog;
 import io.metastore.app.auth.CertificateUser;
 import io.metastore.app.auth.Logins;
 import io.metastore.core.MetadataStore;
+import io.metastore.core.auth.AuthState;
 import io.metastore.core.auth.AuthStore;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.auth.Permissions;
@@ -127,11 +128,23 @@ record Callers(
 
   /**
    * Identifies the caller of a stream, which may outlast the enabling of authentication. So a
-   * certificate counts even while it is disabled.
+   * certificate counts even while it is disabled. A token counts until its password is replaced.
    */
   CompletableFuture<Identity> identifyForStream(
       Attributes connection, Metadata headers, CallMeter meter) {
-    return authenticationRequired() ? identify(connection, headers, meter) : certified(connection);
+    if (!authenticationRequired() || token(headers) == null) {
+      return certified(connection);
+    }
+    AuthState before = auth.state();
+    return identify(connection, headers, meter)
+        .thenCompose(
+            caller -> {
+              Identity bound = caller.boundToPassword(auth.state());
+              // If the password has changed meanwhile, the token may be of either one.
+              return bound.equals(caller.boundToPassword(before))
+                  ? CompletableFuture.completedFuture(bound)
+                  : identifyForStream(connection, headers, meter);
+            });
   }
 
   /** Returns the account of a call's caller, who need not be identified yet. */

@@ -44,10 +44,11 @@ final class ClientRetries {
   /**
    * Returns the status with which a call ends. A client closes all watches of a stream for good,
    * unless the status is UNAVAILABLE. So the limits and the store of one member get that status
-   * there.
+   * there. So does a replaced password, because a client that has the new one can resume.
    */
   static Status status(String method, ErrorCode reason) {
-    return isTroubleOfMember(reason) && method.equals(WATCH)
+    return (isTroubleOfMember(reason) || reason == ErrorCode.INVALID_AUTH_TOKEN)
+            && method.equals(WATCH)
         ? Status.UNAVAILABLE.withDescription(reason.text())
         : Statuses.of(reason);
   }

@@ -272,15 +272,16 @@ final class AuthOverNodeTest {
       client.send(watch("k"));
       WatchResponse created = client.next();
       assertFalse(created.getCanceled(), "the stream goes on");
-      // Neither another change of the users nor the end of its token concerns the watch.
+      // The password of another user does not concern the watch.
       var changed =
           with(auth(), TOKEN, root)
               .userChangePassword(
                   AuthUserChangePasswordRequest.newBuilder()
-                      .setName("alice")
+                      .setName("root")
                       .setPassword("new")
                       .build());
       assertTrue(changed.hasHeader());
+      root = login("root", "new");
       var put = kv(root).put(put("k"));
       assertEquals(
           put.getHeader().getRevision(), client.next().getEvents(0).getKv().getModRevision());

@@ -1,6 +1,8 @@
 package io.metastore.core.auth;
 
+import com.google.protobuf.ByteString;
 import io.metastore.core.message.Proposal;
+import io.metastore.core.message.User;
 
 /**
  * Identity of a caller.
@@ -9,8 +11,10 @@ import io.metastore.core.message.Proposal;
  * @param revision the auth revision that the user's credentials are bound to; 0 if they are valid
  *     at every revision
  * @param client false for callers inside this process, which may do everything
+ * @param passwordHash the hash of the password with which the caller of a stream has logged in;
+ *     empty for other callers
  */
-public record Identity(String user, long revision, boolean client) {
+public record Identity(String user, long revision, boolean client, ByteString passwordHash) {
   /** This process: the member's own work, and a program that embeds the member. */
   public static final Identity TRUSTED = new Identity("", 0, false);
 
@@ -22,6 +26,29 @@ public record Identity(String user, long revision, boolean client) {
       throw new IllegalArgumentException(
           "a caller inside this process has no user, but got " + user);
     }
+  }
+
+  /** Creates an identity that is bound to no password. */
+  public Identity(String user, long revision, boolean client) {
+    this(user, revision, client, ByteString.EMPTY);
+  }
+
+  /** Returns this identity, valid only as long as its user has the password of a state. */
+  public Identity boundToPassword(AuthState state) {
+    return new Identity(
+        user, revision, client, state.user(user).map(User::getPassword).orElse(ByteString.EMPTY));
+  }
+
+  /** Returns true if the user has another password than the one that this identity is bound to. */
+  public boolean hasReplacedPassword(AuthState state) {
+    return !passwordHash.isEmpty()
+        && state.enabled()
+        && state.user(user).filter(now -> !now.getPassword().equals(passwordHash)).isPresent();
+  }
+
+  @Override
+  public String toString() {
+    return "Identity[user=" + user + ", revision=" + revision + ", client=" + client + "]";
   }
 
   /** Returns the identity of a user whose credentials are valid at every revision. */

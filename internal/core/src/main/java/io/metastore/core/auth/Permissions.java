@@ -60,6 +60,9 @@ public final class Permissions {
     if (caller.user().isEmpty()) {
       throw MetastoreException.of(ErrorCode.USER_EMPTY);
     }
+    if (caller.hasReplacedPassword(state)) {
+      throw MetastoreException.of(ErrorCode.INVALID_AUTH_TOKEN);
+    }
   }
 
   /** Checks that the caller may administer the cluster. */

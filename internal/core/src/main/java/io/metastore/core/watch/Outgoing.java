@@ -64,11 +64,11 @@ sealed interface Outgoing
     }
   }
 
-  /** End of a stream that is handed over. It is dropped with the notices of progress before it. */
-  record End(BufferedStream stream) implements Outgoing {
+  /** End of a stream, as for a handover. It is dropped with the notices of progress before it. */
+  record End(BufferedStream stream, ErrorCode reason) implements Outgoing {
     @Override
     public void send(WatchHub hub, Consumer<WatchResponse> to) {
-      stream.end(ErrorCode.STOPPED);
+      stream.end(reason);
     }
   }
 

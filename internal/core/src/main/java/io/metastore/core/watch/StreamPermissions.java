@@ -28,10 +28,14 @@ final class StreamPermissions {
     this.hub = hub;
   }
 
-  /** Replaces the caller. Only its user counts: a watch outlives the token that created it. */
+  /**
+   * Replaces the caller. Only its user and its password count: a watch outlives the token that
+   * created it. A later request with that token does not bind the stream to a newer password.
+   */
   void restrictTo(Identity identity) {
-    Identity user = new Identity(identity.user(), 0, identity.client());
-    if (!user.equals(caller)) {
+    Identity user = new Identity(identity.user(), 0, identity.client(), identity.passwordHash());
+    boolean bound = user.user().equals(caller.user()) && !caller.passwordHash().isEmpty();
+    if (!bound && !user.equals(caller)) {
       caller = user;
       permitting = null;
     }
@@ -45,7 +49,7 @@ final class StreamPermissions {
     }
   }
 
-  /** Cancels the watchers that the caller may not have. */
+  /** Cancels the watchers that the caller may not have, or ends the stream of an old password. */
   @SuppressWarnings("ReferenceEquality") // Each change of users or roles makes a new object.
   void enforce(StreamWatches watches, StreamRequests requests) {
     if (!caller.client()) {
@@ -53,6 +57,10 @@ final class StreamPermissions {
     }
     AuthState state = hub.auth();
     if (state == permitting) {
+      return;
+    }
+    if (caller.hasReplacedPassword(state)) {
+      requests.endForLogin();
       return;
     }
     if (state.enabled()) {

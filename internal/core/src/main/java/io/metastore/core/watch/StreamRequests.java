@@ -156,7 +156,7 @@ final class StreamRequests {
       begun.stream()
           .filter(watch -> !watch.hadEventAt(position))
           .forEach(watch -> outbox.add(new Outgoing.Progress(position, watch.id())));
-      outbox.add(new Outgoing.End(stream));
+      outbox.add(new Outgoing.End(stream, ErrorCode.STOPPED));
     }
   }
 
@@ -184,6 +184,12 @@ final class StreamRequests {
     if (watch != null) {
       cancel(watch, "");
     }
+  }
+
+  /** Replaces all that waits by the end of the stream, because the caller must log in again. */
+  void endForLogin() {
+    outbox.clear();
+    outbox.add(new Outgoing.End(stream, ErrorCode.INVALID_AUTH_TOKEN));
   }
 
   /** Cancels a watcher whose keys the caller may not read. */

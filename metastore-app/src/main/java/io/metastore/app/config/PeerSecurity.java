@@ -24,7 +24,14 @@ public record PeerSecurity(PortTls port) {
     PortTls port =
         PortTls.of(found, TlsFlags.PEERS, dataDirectory.resolve("fixtures").resolve("peer"));
     port.check(TlsFlags.PEERS, found.value(Settings.LISTEN_PEER_URLS), List.of(listen));
-
+    // The authorities also serve to verify members with TLS, while a cluster switches to it.
+    if (!Urls.isSecure(listen) && found.get(TlsFlags.PEERS.required)) {
+      throw found
+          .value(TlsFlags.PEERS.required)
+          .refuse(
+              "checks nobody at %s, which has no TLS; leave it out until the peer URLs have https://"
+                  .formatted(listen));
+    }
     if (found.get(TlsFlags.PEERS.clientCertificate).isEmpty()) {
       // Members show the certificate that they have as servers. So the same authority can issue
       // certificates for clients, who are no members.

@@ -207,6 +207,9 @@ public record ServerConfig(
     security.port().check(TlsFlags.CLIENTS, clientUrls, listen.clients());
     security.port().check(TlsFlags.CLIENTS, httpUrls, listen.http());
     security.port().check(TlsFlags.CLIENTS, metricsUrls, listen.metrics());
+    if (starts) {
+      security.requireChecked(found, listen);
+    }
     PeerSetup peers =
         PeerSetup.of(found, dataDirectory, listen.peers(), Hosts.SYSTEM, starts, dialect);
     Optional<AutoCluster> automatic = AutoClusterSettings.options(found, peers);

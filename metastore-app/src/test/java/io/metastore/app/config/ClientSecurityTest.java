@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -150,6 +151,54 @@ final class ClientSecurityTest {
     return flag.matches("(cert-file|client-key-file|client-cert-auth|listen).*")
         ? "auto-tls=false"
         : "auto-tls=true";
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "http://127.0.0.1:1, METASTORE, '', false",
+    "http://127.0.0.1:1, ETCD, '', false",
+    "http://127.0.0.1:1, METASTORE, /password, false",
+    "'https://127.0.0.1:1,http://127.0.0.1:2', METASTORE, '', true",
+    "'https://127.0.0.1:1,http://127.0.0.1:2', ETCD, '', true",
+    "'https://127.0.0.1:1,http://0.0.0.0:2', ETCD, '', false",
+    "'https://127.0.0.1:1,http://0.0.0.0:2', METASTORE, /password, true",
+    "'https://127.0.0.1:1,unix:///run/m', METASTORE, '', true"
+  })
+  void noUrlGoesAroundTheCheckOfCertificates(
+      String urls, Dialect dialect, String password, boolean starts) throws Throwable {
+    Map<String, List<String>> flags =
+        Map.of(
+            "listen-client-urls", List.of(urls),
+            "cert-file", List.of("/c"),
+            "key-file", List.of("/k"),
+            "trusted-ca-file", List.of("/ca"),
+            "initial-root-password-file", List.of(password));
+    Executable start = () -> ServerConfig.of(flags, Map.of(), dialect);
+    if (starts) {
+      start.execute();
+    } else {
+      String refusal = assertThrows(ConfigException.class, start).toString();
+      assertTrue(refusal.contains("checks nobody at http://"), refusal);
+    }
+  }
+
+  @Test
+  void theDefaultUrlDoesNotGoAroundTheCheckOfAnotherPort() {
+    String http = "listen-client-http-urls=https://127.0.0.1:1";
+    ConfigException refusal =
+        assertThrows(
+            ConfigException.class,
+            () -> config(http, "cert-file=/c", "key-file=/k", "trusted-ca-file=/ca"));
+    assertTrue(refusal.toString().contains("checks nobody at http://"), refusal::toString);
+  }
+
+  @Test
+  void peerUrlWithoutTlsCannotDemandCertificates() {
+    ConfigException refusal =
+        assertThrows(
+            ConfigException.class,
+            () -> config("peer-cert-file=/c", "peer-key-file=/k", "peer-client-cert-auth=true"));
+    assertTrue(refusal.toString().contains("checks nobody at http://"), refusal::toString);
   }
 
   @Test

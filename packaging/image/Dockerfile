@@ -21,7 +21,8 @@ RUN mkdir -p /usr/local/bin /etc/metastore /var/lib \
     && mkdir -m 1777 /var/lib/metastore \
     && ln -s /opt/metastore/bin/metastore /usr/local/bin/metastore \
     && ln -s /opt/metastore/bin/metastore /usr/local/bin/etcd \
-    && echo 'listen-client-urls: http://0.0.0.0:2379' >/etc/metastore/metastore.yaml
+    && printf '%s\n' 'listen-client-urls: http://0.0.0.0:2379' 'initial-root-password-file: /run/secrets/root-password' \
+      >/etc/metastore/metastore.yaml
 
 USER 65532:65532
 WORKDIR /var/lib/metastore

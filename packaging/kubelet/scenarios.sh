@@ -4,7 +4,7 @@
 work=${work:?} repository=${repository:?}
 chart=packaging/helm/metastore
 # Five members must fit on a small node.
-values=image.repository=$repository,resources.requests.cpu=100m
+values=image.repository=$repository,allowAnonymousClients=true,resources.requests.cpu=100m
 values+=,resources.requests.memory=384Mi,resources.limits.memory=384Mi
 
 # manual HEADING LANGUAGE: prints the first block in a language below a heading of the page on Kubernetes.

@@ -80,10 +80,13 @@ tls:
   # Clients need a certificate of the same CA.
   clientAuth: true
 
-# A secret with root's password in the key "password". With authentication on, scaling down needs it.
-rootPasswordSecret: ''
-# A cluster that has never had users turns authentication on, with that password, before it serves a client.
+# Clients need a password or a certificate (tls.clientAuth), unless allowAnonymousClients is true.
+# The members turn authentication on, with the password of rootPasswordSecret, before they serve a client.
 enableAuthentication: false
+# A secret with root's password in the key "password". Keep it up to date, because new pods and scaling down need it.
+rootPasswordSecret: ''
+# Allows a release in which every pod of the Kubernetes cluster can read and change all keys.
+allowAnonymousClients: false
 
 # required: at most one member on a node. preferred: members share a node if there are too few.
 antiAffinity: preferred

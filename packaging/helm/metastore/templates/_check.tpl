@@ -41,4 +41,9 @@
 {{- fail (printf "%ssettings.%s is not allowed, because the chart decides it" $prefix $flag) -}}
 {{- end -}}
 {{- end -}}
+
+{{- /* A network policy does not count, because some clusters ignore it in silence. */ -}}
+{{- if not (or .Values.enableAuthentication (and $tls.enabled $tls.clientAuth) .Values.allowAnonymousClients) -}}
+{{- fail "every pod of the Kubernetes cluster could read and change all keys. Set enableAuthentication=true and rootPasswordSecret to a secret with root's password, or demand client certificates with tls.enabled and tls.clientAuth. If you mean an open store, set allowAnonymousClients=true" -}}
+{{- end -}}
 {{- end -}}

@@ -69,7 +69,9 @@ class ChartObjectsIT {
 
   @Test
   void statefulSetShrinksOnlyAfterTheJobHasRemovedTheMembers() throws Exception {
+    assertSucceeds(manual("kubectl create secret"));
     assertSucceeds(manual("helm install store"));
+    assertMembersMountTheSecret();
     // An upgrade with a job would wait for it.
     assertSucceeds(manual("replicaCount=5"));
     assertEquals("5", replicas());
@@ -100,7 +102,7 @@ class ChartObjectsIT {
 
   @Test
   void jobRunsAlsoIfTheStatefulSetWasShrunkByHand() throws Exception {
-    api.helm("install", "manual", CHART);
+    api.helm("install", "manual", CHART, "--set=allowAnonymousClients=true");
     api.kubectl("scale", "statefulset/manual-metastore", "--replicas=1");
     // An earlier chart has none.
     api.kubectl("delete", "configmap/manual-metastore-members");
@@ -111,7 +113,7 @@ class ChartObjectsIT {
                 "upgrade",
                 "manual",
                 CHART,
-                "--set=replicaCount=1",
+                "--set=replicaCount=1,allowAnonymousClients=true",
                 "--dry-run=server",
                 "--force-conflicts",
                 "-oyaml"));
@@ -141,12 +143,8 @@ class ChartObjectsIT {
     assertTrue(names.contains("secure-metastore-replicas.default.svc"));
   }
 
-  @Test
-  void membersMountTheSecretWithThePassword() throws Exception {
-    assertSucceeds(manual("kubectl create secret"));
-    assertSucceeds(manual("helm install closed"));
-
-    Document pod = get("statefulset/closed-metastore").at("spec", "template", "spec");
+  private static void assertMembersMountTheSecret() throws Exception {
+    Document pod = get("statefulset/store-metastore").at("spec", "template", "spec");
     String secret = pod.text("volumes", 1, "secret", "secretName");
     assertTrue(get("secret/" + secret).at("data", "password").exists());
   }
@@ -164,6 +162,7 @@ class ChartObjectsIT {
         persistence: {storageClass: fast}
         snapshots: {existingClaim: backups, schedule: '02:30,14:30'}
         tls: {enabled: true, secretName: certificates, clientAuth: false}
+        enableAuthentication: true
         rootPasswordSecret: root
         antiAffinity: required
         nodeSelector: {disk: ssd}

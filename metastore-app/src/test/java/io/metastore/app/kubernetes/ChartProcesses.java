@@ -52,7 +52,7 @@ final class ChartProcesses implements AutoCloseable {
       values.add("ports." + port + "=" + FreePorts.next());
     }
     values.addAll(List.of("tls.enabled=" + tls, "tls.secretName=" + (tls ? SECRET : "")));
-    render("clusterDomain=" + DOMAIN);
+    render("clusterDomain=" + DOMAIN, "allowAnonymousClients=true");
     publishNames();
     if (tls) {
       issueCertificate();

@@ -23,6 +23,8 @@ class ChartValuesIT {
   private static final String CHART =
       Programs.CHECKOUT.resolve("packaging/helm/metastore").toString();
 
+  private static final String OPEN = "--set=allowAnonymousClients=true";
+
   @TempDir Path folder;
 
   @ParameterizedTest
@@ -54,10 +56,28 @@ class ChartValuesIT {
           fullnameOverride=a123456789b123456789c123456789d123456789e123456789f12 | fullnameOverride
           """)
   void wrongValueIsRefusedByItsName(String value, String named) throws Exception {
-    Command helm = Programs.run(folder, "helm", "template", "store", CHART, "--set", value);
+    Command helm = Programs.run(folder, "helm", "template", "store", CHART, OPEN, "--set", value);
 
     assertNotEquals(0, helm.exitCode());
     assertTrue(helm.errors().contains(named), helm.errors());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          replicaCount=3                                           | false
+          rootPasswordSecret=root                                  | false
+          tls.enabled=true,tls.secretName=a,tls.clientAuth=false   | false
+          tls.enabled=true,tls.secretName=a                        | true
+          enableAuthentication=true,rootPasswordSecret=root        | true
+          """)
+  void releaseWithoutACredentialMustBeAskedFor(String values, boolean closed) throws Exception {
+    Command helm = Programs.run(folder, "helm", "template", "store", CHART, "--set", values);
+
+    assertEquals(closed, helm.exitCode() == 0, helm.errors());
+    assertEquals(!closed, helm.errors().contains("allowAnonymousClients=true"), helm.errors());
   }
 
   @Test
@@ -172,7 +192,8 @@ class ChartValuesIT {
   }
 
   private List<Document> renderedAll(String values) throws Exception {
-    return Document.parseAll(Programs.output(folder, "helm", "template", "store", CHART, values));
+    return Document.parseAll(
+        Programs.output(folder, "helm", "template", "store", CHART, OPEN, values));
   }
 
   private Document rendered(String kind, String values) throws Exception {

@@ -70,9 +70,11 @@ final class BackupGuideIT {
     shell(0, steps.get(0));
     String said = shell(0, steps.get(1));
     assertTrue(said.contains("Authentication is off"), said);
-    try (ServerProcess server = ServerProcess.restart(temp, port)) {
-      shell(0, "echo found | {\n" + steps.get(2) + "}");
-      assertEquals("kept", shell(0, "metastore get key --user=root:found").strip());
+    shell(0, steps.get(2));
+    String settings = "--config-file=" + temp.resolve("metastore.yaml");
+    try (ServerProcess server = ServerProcess.restart(temp, port, settings)) {
+      String get = "metastore get key --user=root --password-file=/etc/metastore/root-password";
+      assertEquals("kept", shell(0, get).strip());
       shell(ExitCodes.DENIED, "metastore get key --user=root:lost");
       shell(ExitCodes.DENIED, "metastore get key --endpoints=" + server.endpoint());
     }

@@ -174,41 +174,49 @@ final class InitialRootTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4})
   @Tag("long")
-  void sameStepsOfAPersonAreNotContinued(int steps) throws Exception {
+  void whateverSomebodyDidInTheOpenStoreRootGetsThePasswordOfTheFile(int steps) throws Exception {
     List<Consumer<AccessControl>> all =
         List.of(
-            access -> access.addUser("root", "secret"),
-            access -> access.addRole("root"),
+            access -> access.addRole("app"),
+            access -> access.addUser("root", "of a stranger"),
             access -> access.grantRole("root", "root"),
             access -> access.deleteUser("root"));
     before(store -> all.subList(0, steps).forEach(step -> step.accept(store.admin().access())));
 
-    assertStaysOpen(steps == all.size() ? List.of() : List.of("root"));
-  }
-
-  private void assertStaysOpen(List<String> users) throws Exception {
-    try (OurNode node = start();
-        Metastore store = anonymous(node)) {
-      store.put("a", "b");
-      assertFalse(store.admin().access().isEnabled());
-      assertEquals(users, store.admin().access().users());
+    try (OurNode node = start()) {
+      assertOnlyRootIsServed(node);
     }
   }
 
   @Test
   @Tag("long")
-  void laterStartsNeedNoFileAndUndoNothing() throws Exception {
+  void authenticationIsTurnedOffOnlyWithoutTheSetting() throws Exception {
     try (OurNode node = start()) {
       assertOnlyRootIsServed(node);
     }
     Files.delete(file);
     try (OurNode node = start();
         Metastore root = root(node)) {
-      root.admin().access().disable();
+      String refusal =
+          assertThrows(RefusedException.class, root.admin().access()::disable).getMessage();
+      assertTrue(refusal.contains(SETTING), refusal);
     }
-    Files.writeString(file, "secret");
+    settings.remove(SETTING);
+    try (OurNode node = start();
+        Metastore root = root(node);
+        Metastore anonymous = anonymous(node)) {
+      root.admin().access().disable();
+      anonymous.put("a", "b");
+    }
+  }
 
-    assertStaysOpen(List.of("root"));
+  @Test
+  void newMemberWithAnEmptySettingDoesNotStart() {
+    settings.put(SETTING, "");
+
+    StartException refusal = assertThrows(StartException.class, this::start);
+
+    assertTrue(refusal.toString().contains(SETTING + " is empty"), refusal::toString);
   }
 
   @Test

@@ -141,13 +141,19 @@ final class StartAdviceIT {
   }
 
   @Test
-  void whatNobodySeesInAPasswordIsReported() throws Exception {
-    String file = passwordFile("# of root\u200b\ngeheim\n");
-    try (ServerProcess server = ServerProcess.start(folder, file)) {
-      assertTrue(
-          server.errors().contains("the password includes the invisible character U+200B"),
-          server.errors());
-      assertTrue(server.errors().contains("only the first one is the password"), server.errors());
+  void aFileWithACommentStopsANewMemberButNoneThatHasUsers() throws Exception {
+    String comment = "# of root\ngeheim\n";
+    try (ServerProcess server =
+        ServerProcess.launch(folder, FreePorts.next(), Map.of(), passwordFile(comment))) {
+      server.awaitLine("has several lines");
+      assertEquals(2, server.exitCode());
+    }
+    try (ServerProcess server = ServerProcess.start(folder, passwordFile("geheim\n"))) {
+      server.awaitLine("ready to serve client requests");
+    }
+    try (ServerProcess server = ServerProcess.start(folder, passwordFile(comment))) {
+      server.awaitLine("ready to serve client requests");
+      server.awaitLine("has several lines");
       assertFalse(server.errors().contains("geheim"), server.errors());
     }
   }

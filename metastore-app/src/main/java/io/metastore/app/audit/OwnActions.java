@@ -28,6 +28,7 @@ public record OwnActions(AuditLog log) implements NodeMetrics {
     log.add(
         switch (step.getChangeCase()) {
           case USER_ADD -> done("UserAdd", step.getUserAdd());
+          case USER_DELETE -> done("UserDelete", step.getUserDelete());
           case ROLE_ADD -> done("RoleAdd", step.getRoleAdd());
           case USER_GRANT_ROLE -> done("UserGrantRole", step.getUserGrantRole());
           case ENABLE -> done("AuthEnable", step.getEnable());

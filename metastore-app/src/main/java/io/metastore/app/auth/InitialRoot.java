@@ -1,6 +1,5 @@
 package io.metastore.app.auth;
 
-import at.favre.lib.crypto.bcrypt.Radix64Encoder;
 import com.google.protobuf.Message;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
@@ -11,13 +10,12 @@ import io.metastore.core.message.AuthCommand;
 import io.metastore.core.message.AuthEnableRequest;
 import io.metastore.core.message.AuthRoleAddRequest;
 import io.metastore.core.message.AuthUserAddRequest;
+import io.metastore.core.message.AuthUserDeleteRequest;
 import io.metastore.core.message.AuthUserGrantRoleRequest;
 import io.metastore.core.message.User;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.options.StartException;
-import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,29 +23,20 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
- * Turns authentication on in a cluster that has never had a user or a role (ADR 98).
+ * Turns authentication on, with the password of a file for root, if the member finds it off at its
+ * start (ADR 98).
  *
  * <p>It proposes the commands that a person would: add the user root, add the role root, grant it,
  * and enable authentication. Any number of members may do that at once, and each continues where
- * the others have stopped. The salt of root's hash has a fixed beginning, which tells unfinished
- * work of this class from that of a person.
+ * the others have stopped. A user root with another password is deleted first, because anybody may
+ * have added it.
  *
  * <p>Thread-safe; one task runs {@link #run}.
  */
 public final class InitialRoot {
   private static final Logger LOG = LoggerFactory.getLogger(InitialRoot.class);
-
-  /** Beginning of the salt, as a hash shows it. It has six bytes, and the other ten are random. */
-  private static final String MARK = "Initial.";
-
-  private static final int SALT_BYTES = 16;
-  private static final int SALT_OFFSET = "$2a$10$".length();
-
-  /** Auth revision after the last step. Only turning authentication off again raises it. */
-  private static final long LAST_REVISION = AuthState.none().revision() + 3;
 
   private static final Duration STEP_MAX = Duration.ofSeconds(5);
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
@@ -58,6 +47,8 @@ public final class InitialRoot {
   private final boolean required;
   private final Consumer<AuthCommand> applied;
   private final CompletableFuture<Void> finished = new CompletableFuture<>();
+  // Belongs to the task. Members with different files must not replace root in turns for ever.
+  private boolean replacedRoot;
 
   /**
    * Creates the task without starting it.
@@ -81,20 +72,7 @@ public final class InitialRoot {
 
   /** Returns true while no client may be served, as far as this member's store knows. */
   public boolean isPending() {
-    return isPending(auth.state());
-  }
-
-  private static boolean isPending(AuthState state) {
-    if (state.enabled() || state.revision() > LAST_REVISION) {
-      return false;
-    }
-    return state.users().isEmpty()
-        ? state.revision() <= AuthState.none().revision()
-        : state.user(AuthState.ROOT).filter(InitialRoot::isMarked).isPresent();
-  }
-
-  private static boolean isMarked(User root) {
-    return root.getPassword().toString(StandardCharsets.US_ASCII).startsWith(MARK, SALT_OFFSET);
+    return (!finished.isDone() || finished.isCompletedExceptionally()) && !auth.state().enabled();
   }
 
   /** Runs until the cluster needs no further step. Repeats a step for as long as it fails. */
@@ -114,25 +92,26 @@ public final class InitialRoot {
   /** Says so if root cannot log in with the file, as after a new secret beside an old volume. */
   private void compareWithCluster(Passwords passwords) throws InterruptedException {
     try {
-      String password = file.password();
+      String password = file.newPassword();
       AuthState state = currentState();
       User root = state.user(AuthState.ROOT).orElse(null);
       if (root != null
           && state.enabled()
           && !passwords.matches(password, root.getPassword().toByteArray()).get()) {
-        // Somebody who has changed the password knows that the file is outdated.
-        LogLine.at(LOG, isMarked(root) ? Level.WARN : Level.INFO)
+        LogLine.warn(LOG)
             .addKeyValue("name", name)
             .log(
-                "root has another password than the one in initial-root-password-file, which counts"
-                    + " only in a new cluster; log in with root's present password, and change it with"
-                    + " `metastore user passwd root`");
+                "root has another password than the one in initial-root-password-file, which sets"
+                    + " it only while authentication is off; put root's present password into the"
+                    + " file, or change it with `metastore user passwd root`");
       }
     } catch (StartException | ExecutionException e) {
       LogLine.warn(LOG)
           .addKeyValue("name", name)
           .addKeyValue("because", e.getMessage())
-          .log("initial-root-password-file cannot be compared with root's password");
+          .log(
+              "initial-root-password-file is unusable; if root's password came from it, change that"
+                  + " with `metastore user passwd root`, and put only the new one into the file");
     }
   }
 
@@ -157,16 +136,16 @@ public final class InitialRoot {
 
   private void takeSteps(Passwords passwords) throws InterruptedException, StartException {
     String reported = "";
-    while (!auth.state().enabled()) {
+    while (true) {
       try {
         // The own store may be older than the cluster's users.
         AuthState state = auth.currentState().get();
-        if (!isPending(state)) {
-          warnIfOpen(state);
+        if (state.enabled()) {
           return;
         }
         AuthCommand step = nextStep(state, passwords);
         var unused = auth.change(Identity.TRUSTED, step, Message.class, STEP_MAX).get();
+        replacedRoot |= step.hasUserDelete();
         applied.accept(step);
         if (step.hasEnable()) {
           LogLine.info(LOG)
@@ -202,18 +181,12 @@ public final class InitialRoot {
    */
   private static boolean isExpected(ErrorCode code) {
     return code.status() == ErrorCode.Status.UNAVAILABLE
+        || code == ErrorCode.USER_NOT_FOUND
+        || code == ErrorCode.ROOT_USER_NOT_EXIST
+        || code == ErrorCode.ROOT_ROLE_NOT_EXIST
+        || code == ErrorCode.INVALID_AUTH_MGMT
         || code == ErrorCode.USER_ALREADY_EXIST
         || code == ErrorCode.ROLE_ALREADY_EXIST;
-  }
-
-  private void warnIfOpen(AuthState state) {
-    if (!state.enabled()) {
-      LogLine.warn(LOG)
-          .addKeyValue("name", name)
-          .log(
-              "authentication is off, and initial-root-password-file does not turn it on in a"
-                  + " cluster that has had users or roles; run `metastore auth enable`");
-    }
   }
 
   private AuthCommand nextStep(AuthState state, Passwords passwords)
@@ -222,8 +195,12 @@ public final class InitialRoot {
     AuthCommand.Builder step = AuthCommand.newBuilder();
     Optional<User> user = state.user(root);
     if (user.isEmpty()) {
-      String hash = passwords.hash(file.password(), markedSalt()).get();
+      String hash = passwords.hash(file.newPassword()).get();
       step.setUserAdd(AuthUserAddRequest.newBuilder().setName(root).setHashedPassword(hash));
+    } else if (!replacedRoot
+        && !passwords.matches(file.newPassword(), user.get().getPassword().toByteArray()).get()) {
+      // Unlike a change of the password, this fails if it arrives after authentication is on.
+      step.setUserDelete(AuthUserDeleteRequest.newBuilder().setName(root));
     } else if (state.role(root).isEmpty()) {
       step.setRoleAdd(AuthRoleAddRequest.newBuilder().setName(root));
     } else if (!user.get().getRolesList().contains(root)) {
@@ -232,13 +209,5 @@ public final class InitialRoot {
       step.setEnable(AuthEnableRequest.getDefaultInstance());
     }
     return step.build();
-  }
-
-  private static byte[] markedSalt() {
-    byte[] salt = new byte[SALT_BYTES];
-    new SecureRandom().nextBytes(salt);
-    byte[] mark = new Radix64Encoder.Default().decode(MARK.getBytes(StandardCharsets.US_ASCII));
-    System.arraycopy(mark, 0, salt, 0, mark.length);
-    return salt;
   }
 }

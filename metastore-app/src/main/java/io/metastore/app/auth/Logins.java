@@ -23,8 +23,10 @@ import org.jspecify.annotations.Nullable;
  * @param tokens the kind of token that users get
  * @param passwords checks the passwords
  * @param limits limits of failed logins
+ * @param required true if this member turns authentication on at each start
  */
-public record Logins(AuthStore auth, Tokens tokens, Passwords passwords, LoginLimits limits) {
+public record Logins(
+    AuthStore auth, Tokens tokens, Passwords passwords, LoginLimits limits, boolean required) {
   /** Maximum number of checks of one password, repeated when users or roles change meanwhile. */
   private static final int ATTEMPTS_MAX = 10;
 

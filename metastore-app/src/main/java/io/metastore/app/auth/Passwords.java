@@ -8,7 +8,6 @@ import io.metastore.core.task.ThreadPool;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
@@ -52,21 +51,11 @@ public final class Passwords implements AutoCloseable {
    * @return the hash in Base64, as in etcd's log; fails with {@code PASSWORD_TOO_LONG}
    */
   public CompletableFuture<String> hash(String password) {
-    return hash(password, (hasher, bytes) -> hasher.hash(cost, bytes));
-  }
-
-  /** Like {@link #hash(String)}, with a given salt of 16 bytes. */
-  CompletableFuture<String> hash(String password, byte[] salt) {
-    return hash(password, (hasher, bytes) -> hasher.hash(cost, salt, bytes));
-  }
-
-  private CompletableFuture<String> hash(
-      String password, BiFunction<BCrypt.Hasher, byte[], byte[]> hashing) {
     byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
     if (bytes.length > PASSWORD_BYTES_MAX) {
       return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.PASSWORD_TOO_LONG));
     }
-    return run(() -> Base64.getEncoder().encodeToString(hashing.apply(hasher(), bytes)));
+    return run(() -> Base64.getEncoder().encodeToString(hasher().hash(cost, bytes)));
   }
 
   private static BCrypt.Hasher hasher() {

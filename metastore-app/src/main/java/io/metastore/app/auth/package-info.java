@@ -5,7 +5,7 @@
  * <p>{@link io.metastore.app.auth.CertificateUser} passes the user that a client's certificate
  * names from the port to the services.
  *
- * <p>{@link io.metastore.app.auth.InitialRoot} turns authentication on in a new cluster.
+ * <p>{@link io.metastore.app.auth.InitialRoot} turns authentication on at the start.
  *
  * <p>{@link io.metastore.app.auth.Passwords} is thread-safe and has threads of its own.
  */

@@ -262,10 +262,9 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
       out.println("The snapshot has raised alarms, which may forbid writes: metastore alarm list");
     }
     if (disableAuth) {
-      out.println("Authentication is off: every client can read and change everything.");
       out.println(
-          "Restore all members with --disable-auth, and start them where only you can reach them."
-              + " Then run `metastore user passwd root` and `metastore auth enable`.");
+          "Authentication is off. Restore all members with --disable-auth, and start them with"
+              + " --initial-root-password-file, which turns it on with a new password for root.");
     }
   }
 }

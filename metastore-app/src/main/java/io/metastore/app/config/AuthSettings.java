@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /** Table of the settings for the authentication of clients. */
 final class AuthSettings {
@@ -33,6 +34,9 @@ final class AuthSettings {
 
   private static final Duration JWT_TTL_DEFAULT = Duration.ofMinutes(5);
 
+  /** ETCD_ROOT_PASSWORD belongs to Bitnami's scripts, which add root through the open store. */
+  private static final Pattern ROOT_PASSWORD = Pattern.compile("(?i)^(?!ETCD_ROOT_).*root.?pass");
+
   static final Setting<Path> ROOT_PASSWORD_FILE =
       new Setting<>(
           "initial-root-password-file",
@@ -40,8 +44,8 @@ final class AuthSettings {
           "path",
           "",
           Parsers.path(),
-          "File whose first line is the password of the user root. A cluster that has never had"
-              + " users or roles turns authentication on before it serves a client. Give it to all"
+          "File whose only line is the password of the user root. If authentication is off, the"
+              + " member turns it on with this password before it serves a client. Give it to all"
               + " members. Default: none");
   static final Setting<Optional<TokenKey>> AUTH_TOKEN =
       new Setting<>(
@@ -88,7 +92,21 @@ final class AuthSettings {
         found.get(AUTH_TOKEN),
         found.get(BCRYPT_COST),
         found.get(MAX_FAILED_LOGINS),
-        found.optional(ROOT_PASSWORD_FILE));
+        found.optional(ROOT_PASSWORD_FILE),
+        found.present(ROOT_PASSWORD_FILE) ? Optional.empty() : rootPasswordMistake(found));
+  }
+
+  /** Finds an empty, misspelt or ignored setting for root's password. Never shows its value. */
+  private static Optional<String> rootPasswordMistake(Resolution found) {
+    return found.typed().keySet().stream()
+        .filter(ROOT_PASSWORD.asPredicate())
+        .sorted()
+        .findFirst()
+        .map(
+            name ->
+                ("%s is empty or has no effect, so the store would be open to everybody; set %s to"
+                        + " a file with root's password, or remove %s")
+                    .formatted(name, ROOT_PASSWORD_FILE.name(), name));
   }
 
   /** Returns a parser of {@code simple} and {@code jwt,name=value,...}, which reads the keys. */

@@ -11,6 +11,7 @@ import io.metastore.app.auth.Passwords;
 import io.metastore.app.grpc.stub.AuthGrpc;
 import io.metastore.core.auth.AuthStore;
 import io.metastore.core.message.AuthCommand;
+import io.metastore.core.message.AuthDisableRequest;
 import io.metastore.core.message.AuthDisableResponse;
 import io.metastore.core.message.AuthEnableResponse;
 import io.metastore.core.message.AuthRoleAddResponse;
@@ -98,10 +99,18 @@ final class AuthService {
     addUsers();
     addRoles();
     add(AuthGrpc.getAuthEnableMethod(), AuthCommand.Builder::setEnable, AuthEnableResponse.class);
-    add(
-        AuthGrpc.getAuthDisableMethod(),
-        AuthCommand.Builder::setDisable,
-        AuthDisableResponse.class);
+    add(AuthGrpc.getAuthDisableMethod(), this::disable, AuthDisableResponse.class);
+  }
+
+  private void disable(AuthCommand.Builder command, AuthDisableRequest request) {
+    if (logins.required()) {
+      throw MetastoreException.of(
+          ErrorCode.INVALID_AUTH_MGMT,
+          ErrorCode.INVALID_AUTH_MGMT.text()
+              + ": this member has initial-root-password-file, and would turn authentication on"
+              + " again at its next start; restart all members without that setting first");
+    }
+    command.setDisable(request);
   }
 
   private void addQueries() {

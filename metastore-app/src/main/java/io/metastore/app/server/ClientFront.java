@@ -150,7 +150,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
    *
    * @param addresses addresses of the ports. Their TLS is closed with the ports
    * @param auth authentication of clients
-   * @param root turns authentication on in a new cluster; clients wait for that. Null for none
+   * @param root turns authentication on at the start; clients wait for that. Null for none
    * @throws StartException if a port cannot listen on an address
    */
   static ClientFront open(
@@ -327,7 +327,8 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
         users,
         tokens,
         passwords,
-        new LoginLimits(auth.failedLoginsMax(), System::nanoTime, metrics));
+        new LoginLimits(auth.failedLoginsMax(), System::nanoTime, metrics),
+        auth.rootPassword().isPresent());
   }
 
   private static EtcdServices services(

@@ -165,15 +165,13 @@ public final class Server implements AutoCloseable {
   }
 
   /**
-   * Returns the file with the initial password of root. A new member refuses to start if it cannot
-   * use the file. But the file may have been deleted, and the member may replace one of a cluster
-   * that has users. So with other members, a missing file is refused only once the cluster needs
-   * it.
+   * Returns the file with the password of root. A new member refuses to start if it cannot use the
+   * file. But it may replace a member of a cluster that has authentication on. So with other
+   * members, the file is refused only once the cluster needs it.
    */
   private static Optional<PasswordFile> rootPassword(ServerConfig config, boolean isNew)
       throws StartException {
-    PasswordFile file =
-        config.service().auth().rootPasswordFile().map(PasswordFile::new).orElse(null);
+    PasswordFile file = config.service().auth().rootPassword().orElse(null);
     if (file == null || !isNew) {
       return Optional.ofNullable(file);
     }
@@ -181,13 +179,16 @@ public final class Server implements AutoCloseable {
         config.cluster().initialCluster().size() == 1
             && config.cluster().entry().may(ClusterEntry.Right.FOUND)
             && config.membership().automatic().isEmpty();
-    if (alone || !file.isMissing()) {
-      String unused = file.password();
-    } else {
+    try {
+      String unused = file.newPassword();
+    } catch (StartException e) {
+      if (alone) {
+        throw e;
+      }
       LogLine.warn(LOG)
           .addKeyValue("name", config.member().name())
-          .log(
-              "initial-root-password-file is missing; this member exits unless its cluster has users already");
+          .addKeyValue("because", config.describe(e))
+          .log("no password for root; this member exits unless its cluster has authentication on");
     }
     return Optional.of(file);
   }

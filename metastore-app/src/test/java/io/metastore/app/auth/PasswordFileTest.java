@@ -24,23 +24,30 @@ final class PasswordFileTest {
   }
 
   private static void assertRefused(PasswordFile file, String reason) {
-    String message = assertThrows(StartException.class, file::password).toString();
+    String message = assertThrows(StartException.class, file::newPassword).toString();
     assertTrue(message.contains("initial-root-password-file") && message.contains(reason), message);
     assertFalse(message.contains("geheim"), message);
   }
 
   @Test
   void everyEditorsFileGivesTheSamePassword() throws Exception {
-    for (String typed : List.of("%s", "%s\n", "%s\r\n", "\uFEFF%s\r\n", "%s\n\nmore\n")) {
-      assertEquals("sehr größ", file(typed.replace("%s", "sehr größ").getBytes(UTF_8)).password());
+    for (String typed : List.of("%s", "%s\n", "%s\r\n", "\uFEFF%s\r\n", "%s\n\n")) {
+      assertEquals(
+          "sehr größ", file(typed.replace("%s", "sehr größ").getBytes(UTF_8)).newPassword());
     }
-    assertEquals("ä".repeat(36), file("ä".repeat(36).getBytes(UTF_8)).password());
+    assertEquals("#a\"b;", file("#a\"b;\n".getBytes(UTF_8)).newPassword());
+    assertEquals("ä".repeat(36), file("ä".repeat(36).getBytes(UTF_8)).newPassword());
   }
 
   @Test
   void fileWithoutAClearPasswordIsRefusedWithItsReason() throws Exception {
     assertRefused(file(new byte[0]), "no password");
-    assertRefused(file("\ngeheim\n".getBytes(UTF_8)), "no password");
+    assertRefused(file("\ngeheim\n".getBytes(UTF_8)), "several lines");
+    assertRefused(file("# of root\ngeheim\n".getBytes(UTF_8)), "several lines");
+    assertRefused(file("# geheim\n\n".getBytes(UTF_8)), "a comment");
+    assertRefused(file("geheim # of root".getBytes(UTF_8)), "a comment");
+    assertRefused(file("\"geheim\"".getBytes(UTF_8)), "quotation marks");
+    assertRefused(file("geheim\u200b".getBytes(UTF_8)), "U+200B");
     assertRefused(file("geheim \r\n".getBytes(UTF_8)), "a space");
     assertRefused(file("geheim".getBytes(UTF_16)), "UTF-8");
     assertRefused(file("geheim".getBytes(UTF_16LE)), "UTF-8");
@@ -51,10 +58,17 @@ final class PasswordFileTest {
   }
 
   @Test
-  void fileIsReadOnce() throws Exception {
+  void aPasswordThatRootHasAlreadyIsTheFirstLine() throws Exception {
+    assertEquals("'geheim'", file("'geheim'\r\nfor root\n".getBytes(UTF_8)).password());
+  }
+
+  @Test
+  void theLastContentsCount() throws Exception {
     PasswordFile file = file("first".getBytes(UTF_8));
-    assertEquals("first", file.password());
+    assertEquals("first", file.newPassword());
+    Files.writeString(folder.resolve("password"), "second");
+    assertEquals("second", file.password());
     Files.delete(folder.resolve("password"));
-    assertEquals("first", file.password());
+    assertEquals("second", file.password());
   }
 }

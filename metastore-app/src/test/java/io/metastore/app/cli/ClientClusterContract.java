@@ -178,6 +178,7 @@ abstract class ClientClusterContract extends ClientKeysContract {
   @Test
   void usersLogInWithoutAPasswordInTheirArguments() throws Exception {
     String secret = Files.writeString(home.resolve("secret"), "\ufeffgrün\r\n").toString();
+    assertEquals(2, call().input(Bytes.of("# of root\ngrün\n")).run("user add root").exitCode());
     call().input(Bytes.of("grün\n")).run("user add root").ok();
     call().input(Bytes.of("old")).run("user add app").ok();
     call().input(Bytes.of("new")).run("user passwd app").ok();

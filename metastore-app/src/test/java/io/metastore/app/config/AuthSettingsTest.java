@@ -1,7 +1,9 @@
 package io.metastore.app.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.app.auth.TokenKey;
 import java.nio.file.Files;
@@ -27,8 +29,32 @@ final class AuthSettingsTest {
 
   @Test
   void defaultsAreThoseOfTheFlags() throws Exception {
-    assertEquals(new AuthOptions(Optional.empty(), 10, 60, Optional.empty()), options("simple"));
+    assertEquals(
+        new AuthOptions(Optional.empty(), 10, 60, Optional.empty(), Optional.empty()),
+        options("simple"));
     assertEquals(options("simple"), AuthOptions.defaults());
+  }
+
+  @Test
+  void aRootPasswordThatWouldHaveNoEffectIsAMistake() throws Exception {
+    for (Map<String, String> variables :
+        List.of(
+            Map.of("METASTORE_INITIAL_ROOT_PASSWORD_FILE", ""),
+            Map.of("METASTORE_INITIAL_ROOT_PASSWORD", "geheim"),
+            Map.of("METASTORE_ROOT_PASSWORD", "geheim"))) {
+      String mistake = mistake(Map.of(), variables).orElseThrow();
+      assertTrue(mistake.startsWith(variables.keySet().iterator().next()), mistake);
+      assertFalse(mistake.contains("geheim"), mistake);
+    }
+    assertTrue(mistake(Map.of("initial-root-password-file", List.of("")), Map.of()).isPresent());
+    Path file = Files.writeString(folder.resolve("m.yaml"), "initial-root-password-file:\n");
+    assertTrue(mistake(Map.of("config-file", List.of(file.toString())), Map.of()).isPresent());
+    assertEquals(Optional.empty(), mistake(Map.of(), Map.of("ETCD_ROOT_PASSWORD", "of Bitnami")));
+  }
+
+  private static Optional<String> mistake(
+      Map<String, List<String>> flags, Map<String, String> variables) throws ConfigException {
+    return ServerConfig.of(flags, variables).service().auth().rootPasswordMistake();
   }
 
   @Test

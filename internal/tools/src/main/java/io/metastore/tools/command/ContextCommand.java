@@ -6,6 +6,7 @@ import io.metastore.tools.context.ContextFile;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.OutputRow;
 import io.metastore.tools.terminal.OutputTable;
+import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +40,10 @@ final class ContextCommand extends ClientCommand {
                 context
                     .get("user")
                     .orElseThrow(() -> CommandFailure.usage("--save-password needs --user"));
-            String password = UserCommand.newPassword(streams(), user);
+            String password =
+                streams().isInteractive()
+                    ? UserCommand.newPassword(streams(), user)
+                    : StandardStreams.firstLine(streams().in());
             if (password.isEmpty()) {
               throw CommandFailure.usage("the password is empty");
             }

@@ -3,8 +3,8 @@ package io.metastore.tools.command;
 import io.metastore.api.Metastore;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.OutputRow;
+import io.metastore.tools.terminal.PasswordText;
 import io.metastore.tools.terminal.StandardStreams;
-import io.metastore.tools.terminal.StrayCharacters;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "user", description = "Manage users, their passwords and their roles.")
 final class UserCommand extends ClientCommand {
   private static final String PASSWORD =
-      "A terminal asks for the password. Otherwise it is the first line of standard input.";
+      "A terminal asks for the password. Otherwise it is the only line of standard input.";
 
   @Command(name = "list", description = "List the users with their roles.")
   int list() throws IOException {
@@ -91,10 +91,7 @@ final class UserCommand extends ClientCommand {
   /** Asks twice for a password on a terminal, or reads it from a pipe. */
   static String newPassword(StandardStreams streams, String user) throws IOException {
     if (!streams.isInteractive()) {
-      String line = StandardStreams.firstLine(streams.in());
-      StrayCharacters.in(line)
-          .ifPresent(stray -> streams.err().println("metastore: the password includes " + stray));
-      return line;
+      return PasswordText.read(streams.in(), "standard input ");
     }
     Optional<String> password = streams.askPassword("Password for " + user);
     if (password.isEmpty()) {

@@ -1,12 +1,11 @@
 package io.metastore.tools.terminal;
 
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Characters that editors, pasting and environment files leave in a value, and that hardly anybody
- * means. They stay part of the value, because data or a password may exist under it. Stateless.
+ * means. They stay part of the value, because data may exist under it. Stateless.
  */
 public final class StrayCharacters {
   private static final Pattern INVISIBLE =
@@ -19,12 +18,9 @@ public final class StrayCharacters {
 
   /** Returns the first such thing in a text, as a noun. It does not show the text. */
   public static Optional<String> in(String text) {
-    Matcher invisible = INVISIBLE.matcher(text);
-    if (invisible.find()) {
-      return Optional.of(
-          text.charAt(invisible.start()) == '\r'
-              ? "a carriage return, as in a file from Windows"
-              : "the invisible character U+%04X".formatted(text.codePointAt(invisible.start())));
+    Optional<String> invisible = invisibleIn(text);
+    if (invisible.isPresent()) {
+      return invisible;
     }
     if (COMMENT.matcher(text).find()) {
       return Optional.of("what looks like a comment");
@@ -33,6 +29,20 @@ public final class StrayCharacters {
       return Optional.of("a space at its beginning or end");
     }
     return QUOTE.matcher(text).find() ? Optional.of("a quotation mark") : Optional.empty();
+  }
+
+  /** Returns the first invisible character of a text, as a noun. */
+  static Optional<String> invisibleIn(String text) {
+    return INVISIBLE
+        .matcher(text)
+        .results()
+        .findFirst()
+        .map(found -> text.codePointAt(found.start()))
+        .map(
+            character ->
+                character == '\r'
+                    ? "a carriage return, as in a file from Windows"
+                    : "the invisible character U+%04X".formatted(character));
   }
 
   /** Returns a text as it was probably meant. */

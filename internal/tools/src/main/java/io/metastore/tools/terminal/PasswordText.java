@@ -1,0 +1,67 @@
+package io.metastore.tools.terminal;
+
+import io.metastore.api.Bytes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.regex.Pattern;
+
+/**
+ * Reader of a new password from a file or a pipe, for the server and the commands. The text is one
+ * line of visible characters in UTF-8. Anything else is refused, because a guess could make a
+ * comment the password, or a password that nobody can type. Stateless.
+ */
+public final class PasswordText {
+  /** Maximum size of the text. */
+  public static final int BYTES_MAX = 4096;
+
+  /** A generated password may have these signs anywhere, but it has no spaces. */
+  private static final Pattern COMMENT = Pattern.compile("^(#|;|//).*\\h|\\h(#|;|//)");
+
+  private static final Pattern QUOTED =
+      Pattern.compile("([\"'`]).*\\1|[\\p{Pi}\\p{Pf}\\u201E].*[\\p{Pi}\\p{Pf}]");
+
+  private PasswordText() {}
+
+  /**
+   * Reads to the end, and returns the password without a byte order mark and without line ends.
+   *
+   * @param source the beginning of a refusal, such as {@code "standard input "}
+   * @throws CommandFailure with the cause, which does not show the text
+   */
+  public static String read(InputStream in, String source) throws IOException {
+    byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+    if (bytes.length > BYTES_MAX) {
+      throw CommandFailure.usage(source + "has more than " + BYTES_MAX + " bytes");
+    }
+    String text =
+        SafeText.utf8(Bytes.copyOf(bytes))
+            // UTF-16 without a byte order mark is valid UTF-8 with this character.
+            .filter(decoded -> decoded.indexOf(0) < 0)
+            .orElseThrow(() -> CommandFailure.usage(source + "is not UTF-8; save it as UTF-8"))
+            .replaceAll("^\uFEFF|([\r\n]\\s*)\\z", "");
+    if (text.isBlank()) {
+      throw CommandFailure.usage(source + "has no password");
+    }
+    if (text.lines().count() > 1) {
+      throw refusal(source, "several lines");
+    }
+    if (COMMENT.matcher(text).find()) {
+      throw refusal(source, "what looks like a comment");
+    }
+    if (!text.equals(text.strip())) {
+      throw refusal(source, "a space before or after the password");
+    }
+    if (QUOTED.matcher(text).matches()) {
+      throw refusal(source, "quotation marks around the password");
+    }
+    String invisible = StrayCharacters.invisibleIn(text).orElse(null);
+    if (invisible != null) {
+      throw refusal(source, invisible);
+    }
+    return text;
+  }
+
+  private static CommandFailure refusal(String source, String found) {
+    return CommandFailure.usage(source + "has " + found + "; leave only the password in it");
+  }
+}

@@ -51,4 +51,12 @@ final class Arguments {
   static long timeoutNanos(Duration timeout) {
     return Math.max(0, TimeUnit.NANOSECONDS.convert(present(timeout, "timeout")));
   }
+
+  /** Refuses the keys of an empty prefix, which is what a setting without a value gives. */
+  static void noEmptyPrefix(Keys keys) {
+    if (keys instanceof Keys.From(Bytes from) && from.isEmpty()) {
+      throw new IllegalArgumentException(
+          "the prefix is empty, and so selects all keys: if you mean that, use Keys.all()");
+    }
+  }
 }

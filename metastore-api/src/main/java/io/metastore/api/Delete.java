@@ -10,6 +10,15 @@ import io.metastore.api.host.CheckReturnValue;
  */
 @CheckReturnValue
 public record Delete(Keys keys, boolean returnsPrevious) implements Operation {
+  /**
+   * Checks that all keys are not deleted by accident.
+   *
+   * @throws IllegalArgumentException for an empty prefix; {@link Keys#all()} selects every key
+   */
+  public Delete {
+    Arguments.noEmptyPrefix(keys);
+  }
+
   /** Returns an operation that deletes these keys. */
   public static Delete of(Keys keys) {
     return new Delete(keys, false);

@@ -19,10 +19,15 @@ public record KeyPermission(Access access, Keys keys) {
     READ_WRITE
   }
 
-  /** Checks that no component is null. */
+  /**
+   * Checks that no component is null, and that all keys are not permitted by accident.
+   *
+   * @throws IllegalArgumentException for an empty prefix; {@link Keys#all()} selects every key
+   */
   public KeyPermission {
     Objects.requireNonNull(access, "access");
     Objects.requireNonNull(keys, "keys");
+    Arguments.noEmptyPrefix(keys);
   }
 
   /** Returns the permission to read and watch keys. */

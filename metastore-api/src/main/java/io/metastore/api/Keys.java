@@ -52,7 +52,10 @@ public sealed interface Keys {
     return new One(Bytes.of(key));
   }
 
-  /** Selects the keys that begin with these bytes; every key if there are none. */
+  /**
+   * Selects the keys that begin with these bytes. An empty prefix selects every key for reads and
+   * watches. A {@link Delete} and a {@link KeyPermission} refuse it, and need {@link #all()}.
+   */
   static Keys prefix(Bytes prefix) {
     byte[] end = prefix.toByteArray();
     for (int i = end.length - 1; i >= 0; i--) {
@@ -65,7 +68,7 @@ public sealed interface Keys {
     return new From(prefix);
   }
 
-  /** Selects the keys that begin with this text. */
+  /** Selects the keys that begin with this text; see {@link #prefix(Bytes)}. */
   static Keys prefix(String prefix) {
     return prefix(Bytes.of(prefix));
   }
@@ -77,6 +80,7 @@ public sealed interface Keys {
 
   /** Selects every key. */
   static Keys all() {
-    return new From(Bytes.EMPTY);
+    // The smallest possible key, so that it differs from an empty prefix.
+    return new From(Between.SMALLEST);
   }
 }

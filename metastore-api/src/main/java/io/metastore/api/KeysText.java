@@ -7,7 +7,8 @@ final class KeysText {
   static String of(Keys keys) {
     return switch (keys) {
       case Keys.One(Bytes key) -> "the key " + key;
-      case Keys.From(Bytes from) -> from.equals(Bytes.EMPTY) ? "all keys" : "the keys from " + from;
+      case Keys.From(Bytes from) ->
+          from.isEmpty() || keys.equals(Keys.all()) ? "all keys" : "the keys from " + from;
       case Keys.Between(Bytes from, Bytes to) ->
           keys.equals(Keys.prefix(from))
               ? "the prefix " + from

@@ -147,7 +147,9 @@ final class KeyResource {
 
   /** Answers DELETE with the number of deleted keys. */
   static void delete(ApiRequest request) {
-    boolean prefix = request.parameters().only("prefix").flag("prefix");
+    Parameters parameters = request.parameters().only("prefix", "all");
+    parameters.requireAllIfEmpty(request.name());
+    boolean prefix = parameters.flag("prefix");
     RequestedKeys keys =
         prefix ? RequestedKeys.prefix(request.name()) : RequestedKeys.one(request.name());
     DeleteRangeRequest delete =

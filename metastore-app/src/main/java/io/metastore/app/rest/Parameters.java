@@ -173,6 +173,14 @@ final class Parameters {
     };
   }
 
+  /** Refuses a change of an empty prefix without {@code ?all}: an unset variable gives one. */
+  void requireAllIfEmpty(ByteString prefix) {
+    if (!flag("all") && flag("prefix") && prefix.isEmpty()) {
+      throw ProblemException.invalid(
+          "the prefix is empty, and so selects all keys: if you mean that, add the parameter all");
+    }
+  }
+
   /** Returns a positive number; 0 if the client did not send it. */
   long number(String name) {
     if (!values.containsKey(name)) {

@@ -79,7 +79,8 @@ final class RestoreResource {
   /** Answers POST. */
   static void apply(ApiRequest request) {
     Parameters parameters =
-        request.parameters().only("revision", "prefix", "keep_new", "leased", "base");
+        request.parameters().only("revision", "prefix", "keep_new", "leased", "base", "all");
+    parameters.requireAllIfEmpty(request.name());
     Function<CallerStore, Restoration> plan = plan(request, parameters);
     request.restores(parameters.number("revision"));
     request.work(store -> restore(store.typed(), plan.apply(store)));

@@ -68,11 +68,12 @@ final class RoleResource {
 
   /** Sets the access of a role to a key, a prefix or a range; {@code none} revokes it. */
   static void change(ApiRequest request) {
-    Parameters parameters = request.parameters().only("access", "key", "prefix", "range_end");
+    Parameters parameters =
+        request.parameters().only("access", "key", "prefix", "range_end", "all");
     parameters.require("key", "the key, or the beginning of the keys");
     RequestedKeys keys =
         parameters.flag("prefix")
-            ? RequestedKeys.prefix(parameters.only("access", "key", "prefix").bytes("key"))
+            ? RequestedKeys.prefix(parameters.only("access", "key", "prefix", "all").bytes("key"))
             : new RequestedKeys(parameters.bytes("key"), parameters.bytes("range_end"));
     String role = request.name().toStringUtf8();
     String access = parameters.text("access");
@@ -87,6 +88,7 @@ final class RoleResource {
               .build());
       return;
     }
+    parameters.requireAllIfEmpty(parameters.bytes("key"));
     Permission.Builder permission =
         Permission.newBuilder()
             .setPermType(type(access))

@@ -183,7 +183,9 @@ abstract class ClientClusterContract extends ClientKeysContract {
     call().input(Bytes.of("old")).run("user add app").ok();
     call().input(Bytes.of("new")).run("user passwd app").ok();
     run("role add reader").ok();
-    assertTrue(run("role grant reader read --prefix", "").ok().contains("for all keys"));
+    run("role grant reader read --prefix", "").failed(ExitCodes.USAGE, "add --all");
+    run("role grant reader read /a --end", "").failed(ExitCodes.USAGE, "add --all");
+    assertTrue(run("role grant reader read --all --prefix", "").ok().contains("for all keys"));
     run("role revoke reader --prefix", "").ok();
     run("role grant reader read /auth/ --prefix").ok();
     run("user grant app reader").ok();

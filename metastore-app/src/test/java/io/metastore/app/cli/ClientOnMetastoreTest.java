@@ -185,7 +185,8 @@ final class ClientOnMetastoreTest extends ClientClusterContract {
   void anEmptyPrefixNeedsMoreThanYes() {
     long revision = store.put("/kept", "").revision();
     run("del --yes --prefix", "").failed(ExitCodes.USAGE, "add --all");
-    run("restore --yes --rev " + revision + " --prefix", "").ok();
+    run("restore --yes --rev 1 --prefix", "").failed(ExitCodes.USAGE, "add --all");
+    run("restore --yes --all --rev " + revision + " --prefix", "").ok();
     assertTrue(store.get("/kept").isPresent());
     assertTrue(run("del --yes --all --prefix", "").ok().contains("--leased"));
     assertTrue(store.get("/kept").isEmpty());

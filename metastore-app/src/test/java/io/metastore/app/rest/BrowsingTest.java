@@ -280,6 +280,27 @@ final class BrowsingTest {
   }
 
   @Test
+  void aChangeOfAnEmptyPrefixNeedsTheParameterAll() throws Exception {
+    try (RestServer server = new RestServer(folder)) {
+      put(server, "a");
+      assertEquals(201, server.send("POST", "/roles?name=shop").status());
+      for (String request :
+          List.of(
+              "POST /roles/shop?access=read&key=&prefix",
+              "DELETE /kv/?prefix",
+              "POST /restore/?prefix&revision=2")) {
+        String[] parts = request.split(" ", 2);
+        String before = server.send("GET", "/roles").text() + server.send("GET", "/kv/a").text();
+        String refusal = server.send(parts[0], parts[1]).text();
+        assertTrue(refusal.startsWith("400 ") && refusal.contains("the parameter all"), refusal);
+        assertEquals(
+            before, server.send("GET", "/roles").text() + server.send("GET", "/kv/a").text());
+        assertEquals(2, server.send(parts[0], parts[1] + "&all").status() / 100, request);
+      }
+    }
+  }
+
+  @Test
   void theRootLeadsToTheConsoleWhoseFilesHaveAStrictPolicy() throws Exception {
     try (RestServer server = new RestServer(folder)) {
       Answer page = server.send("GET", "/");

@@ -176,7 +176,9 @@ record TypedAccessControl(BlockingCalls calls) implements AccessControl {
     Keys keys =
         end.isEmpty()
             ? Keys.one(key)
-            : end.equals(zero) ? new Keys.From(from) : new Keys.Between(from, end);
+            : end.equals(zero)
+                ? new Keys.From(key.isEmpty() ? zero : key)
+                : new Keys.Between(from, end);
     return switch (granted.getPermType()) {
       case READ, UNRECOGNIZED -> KeyPermission.read(keys);
       case WRITE -> KeyPermission.write(keys);

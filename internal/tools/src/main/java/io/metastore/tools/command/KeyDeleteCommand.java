@@ -20,16 +20,13 @@ import java.util.Iterator;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** Command {@code metastore del}. */
 @Command(name = "del", description = "Delete a key, or after a confirmation a prefix.")
 final class KeyDeleteCommand extends ConnectedCommand {
   @Mixin private KeySelection selection = new KeySelection();
   @Mixin private ConsentFlags consent = new ConsentFlags();
-
-  @Option(names = "--all", description = "Let --yes count for an empty prefix, which has all keys.")
-  private boolean all;
+  @Mixin private AllFlag all = new AllFlag();
 
   @Override
   int run(Metastore store) throws IOException {
@@ -50,14 +47,11 @@ final class KeyDeleteCommand extends ConnectedCommand {
   }
 
   private int delete(Metastore store) throws IOException {
-    if (!all && consent.isGiven() && selection.bytes().isEmpty()) {
-      throw CommandFailure.usage(
-          "the prefix is empty, and so selects all keys: if you mean that, add --all");
-    }
+    Keys keys = all.check(selection.keys());
     DeleteResult result =
         selection.isPrefix() && !consent.isGiven()
-            ? deleteConfirmed(store)
-            : store.delete(Delete.of(selection.keys()));
+            ? deleteConfirmed(store, keys)
+            : store.delete(Delete.of(keys));
     String undo =
         " `metastore restore` with --rev "
             + (result.revision() - 1)
@@ -72,8 +66,7 @@ final class KeyDeleteCommand extends ConnectedCommand {
     return 0;
   }
 
-  private DeleteResult deleteConfirmed(Metastore store) throws IOException {
-    Keys keys = selection.keys();
+  private DeleteResult deleteConfirmed(Metastore store, Keys keys) throws IOException {
     RangeResult seen = store.range(Range.of(keys).keysOnly().limit(ConsentFlags.KEYS_SHOWN_MAX));
     if (seen.count() == 0) {
       return new DeleteResult(seen.revision(), 0, List.of());

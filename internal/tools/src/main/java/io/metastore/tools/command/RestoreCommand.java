@@ -46,9 +46,13 @@ final class RestoreCommand extends ConnectedCommand {
   private boolean leased;
 
   @Mixin private ConsentFlags consent = new ConsentFlags();
+  @Mixin private AllFlag all = new AllFlag();
 
   @Override
   int run(Metastore store) throws IOException {
+    if (!consent.isDryRun()) {
+      var unused = all.check(selection.keys());
+    }
     long revision = PastPoint.revision(store, out(), "--rev", point, 1);
     Restoration plan = Restoration.of(store, selection.keys(), revision).with(keepNew, leased);
     Preview preview = consent.isDryRun() ? list(store, plan) : sample(store, plan);

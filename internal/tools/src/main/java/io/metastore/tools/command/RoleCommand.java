@@ -68,16 +68,18 @@ final class RoleCommand extends ClientCommand {
       @Parameters(paramLabel = "<role>") String role,
       @Parameters(paramLabel = "read|write|readwrite") String access,
       @Parameters(paramLabel = "<key>") String key,
-      @Mixin Extent extent)
+      @Mixin Extent extent,
+      @Mixin AllFlag all)
       throws IOException {
+    Keys keys = all.check(extent.of(key));
+    if ("".equals(extent.end)) {
+      all.require("--end is empty, and so selects all keys from the first one on");
+    }
+    KeyPermission permission = new KeyPermission(parse(access), keys);
     return change(
-        store ->
-            store
-                .admin()
-                .access()
-                .grantPermission(role, new KeyPermission(parse(access), extent.of(key))),
+        store -> store.admin().access().grantPermission(role, permission),
         "Granted the permission "
-            + (key.isEmpty() && extent.prefix ? "for all keys " : "")
+            + (keys.equals(Keys.all()) ? "for all keys " : "")
             + "to "
             + role
             + ".");
@@ -113,7 +115,8 @@ final class RoleCommand extends ClientCommand {
     @Option(
         names = "--end",
         paramLabel = "<key>",
-        description = "All keys from <key> to this one, which is excluded; '' for no end.")
+        description =
+            "All keys from <key> to this one, which is excluded; '' for no end, with --all in a grant.")
     private @Nullable String end;
 
     Keys of(String key) {

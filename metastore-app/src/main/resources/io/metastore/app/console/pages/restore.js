@@ -75,7 +75,7 @@ export function RestoreDialog({ path, isPrefix, revision, place }) {
   const leave = (/** @type {Place} */ more) => location.replace(link('keys', { ...place, restore: undefined, ...more }));
   async function restore() {
     try {
-      const { restored } = await post(address('restore/', path), { ...plan, base: preview?.base });
+      const { restored } = await post(address('restore/', path), { ...plan, base: preview?.base, all: path === '' });
       changed(`Restored ${count(restored, 'key')} to revision ${revision}.`);
       leave({ at: undefined, time: undefined, from: undefined, to: undefined, upto: undefined });
       return false;

@@ -40,6 +40,9 @@ kind: Deployment
 metadata:
   name: shop
 spec:
+  # Each write is on two disks. The price: two pods must run, so never scale down to one.
+  # Delete one pod at a time. If two go before a successor runs, the cluster pauses until it has restored itself.
+  # If two crash and lose their disks, it needs a recovery by hand.
   replicas: 3
   # An old pod stops only when its successor has been ready for this long. So a release that crashes soon replaces no pod.
   minReadySeconds: 30
@@ -105,11 +108,6 @@ spec:
                 secretKeyRef:
                   name: shop-cluster
                   key: token
-            # Each write is on two disks. The price: two pods must run, so never scale down to one.
-            # Delete one pod at a time. If two go before a successor runs, the cluster pauses until it has restored itself.
-            # If two crash and lose their disks, it needs a recovery by hand.
-            - name: METASTORE_AUTOCLUSTER_MINVOTERS
-              value: "3"
             # A free vote goes to the node with the fewest voters.
             - name: METASTORE_AUTOCLUSTER_NODE
               valueFrom:

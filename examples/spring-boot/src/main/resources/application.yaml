@@ -10,5 +10,4 @@ metastore:
   auto-cluster:
     token: reports
     addresses: 127.0.0.1:23801, 127.0.0.1:23802, 127.0.0.1:23803
-    min-voters: 3 # two instances must run
   locks.ttl: 3s

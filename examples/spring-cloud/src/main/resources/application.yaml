@@ -14,7 +14,6 @@ metastore:
   auto-cluster:
     token: orders
     addresses: 127.0.0.1:23801, 127.0.0.1:23802, 127.0.0.1:23803
-    min-voters: 3 # two instances must run
   discovery:
     hostname: 127.0.0.1
     instance-id: app${instance}

@@ -32,7 +32,6 @@ final class KubernetesExampleTest {
     PropertySource<?> deployment = parts.get(1);
     EmbeddedSetup setup = settings(deployment);
     AutoCluster cluster = setup.cluster().orElseThrow();
-    assertEquals(3, cluster.minVoters());
     assertEquals("s3", setup.backups().getFirst().target().getScheme());
     assertTrue(setup.backups().getFirst().restoresLostCluster());
     assertTrue(setup.options().maintenance().history().isPositive());

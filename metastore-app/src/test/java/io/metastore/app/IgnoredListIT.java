@@ -2,9 +2,13 @@ package io.metastore.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.testkit.network.FreePorts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -24,24 +28,45 @@ final class IgnoredListIT {
     }
   }
 
+  private static String listOf(Path a, Path b) throws IOException {
+    return "--initial-cluster=a=http://127.0.0.1:%s,b=http://127.0.0.1:%s"
+        .formatted(ServerProcess.peerPort(a), ServerProcess.peerPort(b));
+  }
+
   @Test
   void twoServersWithOneListNeverBothServe(@TempDir Path a, @TempDir Path b) throws Exception {
     ServerProcess.start(a, "--name=a").close();
     ServerProcess.start(b, "--name=b").close();
-    String list =
-        "--initial-cluster=a=http://127.0.0.1:%s,b=http://127.0.0.1:%s"
-            .formatted(ServerProcess.peerPort(a), ServerProcess.peerPort(b));
+    String list = listOf(a, b);
     assertRefused(ServerProcess.launch(a, FreePorts.next(), Map.of(), "--name=a", list));
 
     try (ServerProcess first = ServerProcess.launchAsEtcd(a, FreePorts.next(), "--name=a", list)) {
-      first.awaitServing();
+      first.awaitLine("ready to serve client requests");
       assertRefused(ServerProcess.launchAsEtcd(b, FreePorts.next(), "--name=b", list));
       assertRefused(ServerProcess.launch(b, FreePorts.next(), Map.of(), "--name=b", list, AUTO));
     }
   }
 
   @Test
-  void loneServerThatOthersMayJoinStartsWithAWarning(@TempDir Path folder) throws Exception {
+  void aLoneServerThatOthersMayJoinServesWhenOneHasJoined(@TempDir Path a, @TempDir Path b)
+      throws Exception {
+    ServerProcess.start(a, "--name=a").close();
+    String list = listOf(a, b);
+    try (ServerProcess first =
+        ServerProcess.launch(a, FreePorts.next(), Map.of(), "--name=a", list, AUTO)) {
+      first.awaitLine("still waiting for a listed member to join");
+      assertThrows(
+          IOException.class,
+          () -> new Socket(InetAddress.getLoopbackAddress(), first.clientPort()).close());
+      try (ServerProcess second = ServerProcess.start(b, "--name=b", list, AUTO)) {
+        second.awaitLine("ready to serve client requests");
+        first.awaitServing();
+      }
+    }
+  }
+
+  @Test
+  void underTheNameEtcdALoneServerStartsWithAWarning(@TempDir Path folder) throws Exception {
     String own = "http://127.0.0.1:" + ServerProcess.peerPort(folder);
     String advertised = "--initial-advertise-peer-urls=" + own;
     String list = "--initial-cluster=default=" + own;
@@ -49,7 +74,10 @@ final class IgnoredListIT {
       assertFalse(alone.log().toString().contains(WARNING));
     }
     String longer = list + ",other=http://127.0.0.1:" + FreePorts.next();
-    try (ServerProcess listed = ServerProcess.start(folder, advertised, longer, AUTO)) {
+    try (ServerProcess listed =
+        ServerProcess.launchAsEtcd(
+            folder, FreePorts.next(), advertised, longer, "--log-format=console")) {
+      listed.awaitServing();
       listed.awaitLine(WARNING);
       int port = listed.clientPort();
       Verdicts verdicts = new Verdicts(port, false);

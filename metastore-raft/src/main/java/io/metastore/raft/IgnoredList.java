@@ -57,6 +57,10 @@ record IgnoredList(NodeStart start, PublishedViews views) {
     return addresses().stream().filter(at -> !at.equals(own())).anyMatch(this::isOfAnotherCluster);
   }
 
+  String name() {
+    return start.options().member().name();
+  }
+
   private String own() {
     return PeerUrls.address(start.options().member().advertisePeerUrls());
   }
@@ -75,8 +79,8 @@ record IgnoredList(NodeStart start, PublishedViews views) {
     if (applies()) {
       LogLine.warn(LOG)
           .asEvent()
-          .addKeyValue("name", start.options().member().name())
-          .log(Diagnosis.ignoredList(start.options().member().name()).text());
+          .addKeyValue("name", name())
+          .log(Diagnosis.ignoredList(name()).text());
     }
   }
 }

@@ -67,7 +67,7 @@ public interface Node extends AutoCloseable {
   static Node startWith(
       NodeOptions options, @Nullable AutoCluster automatic, List<BackupPlan> backups)
       throws StartException, InterruptedException {
-    return NodeStart.run(options, automatic, backups, /* defaultHistory= */ false);
+    return NodeStart.run(options, automatic, backups, /* program= */ null);
   }
 
   /** Returns true if a directory has the data of a member. */

@@ -1,6 +1,7 @@
 package io.metastore.raft;
 
 import io.metastore.api.AutoCluster;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.protocol.logging.EventLog;
 import io.metastore.raft.archive.EarlierBackups;
@@ -51,17 +52,18 @@ record NodeStart(
   /**
    * Starts a member.
    *
+   * @param program further settings of an embedded member; null for a server
    * @throws StartException if the options or the data cannot be used; nothing is left running
    */
   static RaftNode run(
       NodeOptions options,
       @Nullable AutoCluster automatic,
       List<BackupPlan> plans,
-      boolean defaultHistory)
+      @Nullable EmbeddedSetup program)
       throws StartException, InterruptedException {
     EventLog callers = EventLog.bind(EventLog.of(options.member().dataDirectory()));
     try {
-      return open(options, automatic, plans, defaultHistory);
+      return open(options, automatic, plans, program);
     } finally {
       EventLog.bind(callers);
     }
@@ -71,11 +73,11 @@ record NodeStart(
       NodeOptions options,
       @Nullable AutoCluster automatic,
       List<BackupPlan> plans,
-      boolean defaultHistory)
+      @Nullable EmbeddedSetup program)
       throws StartException, InterruptedException {
     RatisClassPathCheck.check();
     NodeStart start =
-        prepare(options, automatic, Backups.of(plans, options, automatic != null), defaultHistory);
+        prepare(options, automatic, Backups.of(plans, options, automatic != null), program);
     try {
       RaftNode node = new RaftNode(start);
       node.run(new ClusterProbe(start.stranger), start.closing);
@@ -95,7 +97,10 @@ record NodeStart(
   }
 
   private static NodeStart prepare(
-      NodeOptions given, @Nullable AutoCluster wanted, Backups backups, boolean defaultHistory)
+      NodeOptions given,
+      @Nullable AutoCluster wanted,
+      Backups backups,
+      @Nullable EmbeddedSetup program)
       throws StartException, InterruptedException {
     DirectoryAccess.require(given.member().dataDirectory());
     Map<String, AutoCloseable> reserved = new HashMap<>();
@@ -113,11 +118,16 @@ record NodeStart(
           automatic == null
               ? StartingDirectory.identity(options, stranger)
               : new Entrance(options, automatic, stranger, restoredArchive(backups)).identity();
-      if (identity.founders().size() == 1
+      // A single store without a directory is meant to begin empty at each start.
+      boolean temporary =
+          wanted == null && program != null && program.options().directory().isEmpty();
+      if (!temporary
+          && identity.founders().size() == 1
           && !DataDirectory.holdsMember(options.member().dataDirectory())) {
         new EarlierBackups(backups.plans()).requireNone();
       }
       DataDirectory directory = StartingDirectory.open(options, identity, stranger, opened);
+      boolean defaultHistory = program != null && program.hasDefaultHistory();
       return new NodeStart(
           options, stranger, directory, automatic, backups, defaultHistory, closing);
     } catch (StartException | InterruptedException | RuntimeException | Error e) {

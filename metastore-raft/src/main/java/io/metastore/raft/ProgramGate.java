@@ -44,8 +44,7 @@ public final class ProgramGate {
   /** Does what {@link Node#startWith} does, with the further settings of a program. */
   public static Node start(NodeOptions options, EmbeddedSetup setup)
       throws StartException, InterruptedException {
-    return NodeStart.run(
-        options, setup.cluster().orElse(null), setup.backups(), setup.hasDefaultHistory());
+    return NodeStart.run(options, setup.cluster().orElse(null), setup.backups(), setup);
   }
 
   /**
@@ -109,16 +108,6 @@ public final class ProgramGate {
    */
   public boolean ignoresItsList() {
     return node.ignoredList.applies() && node.replication.ratis().isSoleVoter();
-  }
-
-  /** Returns true if the others of such a list may yet join this store. Asks them. */
-  public boolean awaitsItsList() {
-    return node.ignoredList.awaitsJoins();
-  }
-
-  /** Returns true if one of the others runs in another cluster. Asks them. */
-  public boolean listsAnotherCluster() {
-    return node.ignoredList.hasAnotherCluster();
   }
 
   /** Stops the member because of a failure. Does not wait. */

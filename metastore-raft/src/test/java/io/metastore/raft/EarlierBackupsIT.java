@@ -58,6 +58,7 @@ final class EarlierBackupsIT {
         AutoCluster.of("test", List.of("127.0.0.1:" + FreePorts.next())).withFounders(1);
     assertRefused("have data", alone(plan).inCluster(automatic));
     assertFalse(Node.hasData(temp.resolve("alone")), "a restore needs an empty directory");
+    Metastore.inMemory().backingUp(plan).open().close();
   }
 
   private boolean isArchived() {

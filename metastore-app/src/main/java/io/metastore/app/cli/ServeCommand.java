@@ -15,6 +15,8 @@ import io.metastore.app.logging.Logging;
 import io.metastore.app.plugin.StorageEngines;
 import io.metastore.app.server.Server;
 import io.metastore.app.systemd.ServiceNotifier;
+import io.metastore.protocol.Diagnosis;
+import io.metastore.raft.LoneStore;
 import io.metastore.raft.Node;
 import io.metastore.raft.directory.DirectoryAccess;
 import io.metastore.raft.options.StartException;
@@ -226,10 +228,9 @@ final class ServeCommand implements Callable<Integer> {
     }
     Server.NodeStarter nodes =
         options ->
-            LoneStore.checked(
+            unlessLone(
                 Node.startWith(options, automatic.orElse(null), config.engine().backups()),
-                options.member().name(),
-                dialect);
+                options.member().name());
     try {
       ProcessEnd.Start start =
           () -> {
@@ -264,6 +265,22 @@ final class ServeCommand implements Callable<Integer> {
       if (end.isSignalled()) {
         return 0;
       }
+      throw e;
+    }
+  }
+
+  private Node unlessLone(Node node, String name) throws StartException, InterruptedException {
+    String alone = " To start it alone, leave the others out of --initial-cluster.";
+    LoneStore store = new LoneStore(node, Diagnosis.ignoredList(name).text() + alone);
+    try {
+      if (dialect == Dialect.ETCD) {
+        store.requireNoRival();
+      } else {
+        store.requireCompany();
+      }
+      return node;
+    } catch (StartException | InterruptedException | RuntimeException e) {
+      node.close();
       throw e;
     }
   }

@@ -25,6 +25,7 @@ import io.metastore.core.tls.TlsOptions;
 import io.metastore.core.tls.TrustOptions;
 import io.metastore.protocol.typed.TypedMetastore;
 import io.metastore.raft.InstalledEngines;
+import io.metastore.raft.LoneStore;
 import io.metastore.raft.Node;
 import io.metastore.raft.ProgramGate;
 import io.metastore.raft.backup.MemberRestore;
@@ -229,19 +230,14 @@ public final class NodeProvider implements EmbeddedProvider {
   /** Refuses a store that would stay alone, while its program takes it for a part of a cluster. */
   private static void requireListedCluster(Node node, Path directory)
       throws StartException, InterruptedException {
-    ProgramGate gate = ProgramGate.of(node);
-    if (gate.ignoresItsList()) {
-      awaitReady(node);
-    }
-    if (gate.ignoresItsList() && !gate.awaitsItsList()) {
-      throw new StartException(
-          "the store in "
-              + directory
-              + " has always been alone, so it cannot found or join a cluster with other members."
-              + " To grow it, open it with only itself in the list: asMember(name, peerUrl, token)."
-              + " Then open each other member with an empty directory and joining(peerUrl)."
-              + " After that, all members may have the whole list");
-    }
+    String refusal =
+        "the store in "
+            + directory
+            + " has always been alone, so it cannot found or join a cluster with other members."
+            + " To grow it, open it with only itself in the list: asMember(name, peerUrl, token)."
+            + " Then open each other member with an empty directory and joining(peerUrl)."
+            + " After that, all members may have the whole list";
+    new LoneStore(node, refusal).requireCompany();
   }
 
   private static boolean isAlone(Node node, Duration timeout) {

@@ -32,6 +32,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.RepeatedTest;
@@ -90,7 +95,7 @@ final class BuilderIT {
   }
 
   @Test
-  void firstFounderStartsAgainBeforeItsPeersJoin() {
+  void firstFounderWithTheWholeListOpensWhenAPeerHasJoined() throws Exception {
     URI a = URI.create("http://127.0.0.1:" + FreePorts.next());
     URI b = URI.create("http://127.0.0.1:" + FreePorts.next());
     BiFunction<String, String, EmbeddedSetup> listed =
@@ -103,12 +108,19 @@ final class BuilderIT {
     at("a").asMember("a", a, "shop").open().close();
     at("a").asMember("a", a, "shop").joining(a).open().close();
     at("lone").asMember("b", b, "shop").open().close();
-    try (Metastore first = listed.apply("a", "a").open()) {
+    try (Metastore first = at("a").asMember("a", a, "shop").open()) {
       first.put("/k", "v");
       Exception refusal =
           assertThrows(RefusedException.class, () -> listed.apply("lone", "b").open().close());
       assertTrue(refusal.toString().contains("has always been alone"), refusal::toString);
-      try (Metastore second = listed.apply("b", "b").open()) {
+    }
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Future<Metastore> opening = threads.submit(() -> listed.apply("a", "a").open());
+      // On a slow machine this may miss a fault, but does not fail.
+      assertThrows(TimeoutException.class, () -> opening.get(3, TimeUnit.SECONDS));
+      try (Metastore second = listed.apply("b", "b").open();
+          Metastore first = opening.get()) {
+        assertTrue(Await.answer("the key", () -> first.get("/k")).isPresent());
         assertTrue(Await.answer("the key", () -> second.get("/k")).isPresent());
       }
     }

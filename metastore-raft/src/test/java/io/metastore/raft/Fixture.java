@@ -14,6 +14,7 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,6 +33,7 @@ import java.util.zip.ZipFile;
  */
 record Fixture(String name, String engine) {
   static final Path FOLDER = Path.of("src/test/fixtures");
+  private static final String OF_RELEASE = "release-";
 
   /** Returns the fixtures of all cluster versions, each with both engines. */
   static List<Fixture> all() throws IOException {
@@ -48,6 +50,22 @@ record Fixture(String name, String engine) {
     return all;
   }
 
+  /** Returns the releases that have a fixture {@code release-…}. */
+  static List<String> releases() throws IOException {
+    try (Stream<Path> files = Files.list(FOLDER)) {
+      return files
+          .map(path -> path.getFileName().toString())
+          .filter(file -> file.startsWith(OF_RELEASE))
+          .map(file -> file.substring(OF_RELEASE.length(), file.length() - ".zip".length()))
+          .sorted()
+          .toList();
+    }
+  }
+
+  static Fixture ofRelease(String release, String engine) {
+    return new Fixture(OF_RELEASE + release, engine);
+  }
+
   /** Returns the cluster version of the data. */
   int version() {
     return Integer.parseInt(name.substring("format-".length()));
@@ -55,6 +73,9 @@ record Fixture(String name, String engine) {
 
   /** Returns the loopback address in the URLs of the members. */
   String host() {
+    if (name.startsWith(OF_RELEASE)) {
+      return "127." + name.substring(OF_RELEASE.length());
+    }
     return "127.28." + version() + (engine.equals("memory") ? ".1" : ".2");
   }
 
@@ -72,7 +93,13 @@ record Fixture(String name, String engine) {
           Files.createDirectories(entry.isDirectory() ? path : path.getParent());
           if (!entry.isDirectory()) {
             try (InputStream content = zip.getInputStream(entry)) {
-              Files.copy(content, path);
+              // The JDK shows a link as a file with its target. Only a wal-dir makes one.
+              if (path.endsWith("log")) {
+                String linked = new String(content.readAllBytes(), StandardCharsets.UTF_8);
+                Files.createSymbolicLink(path, Path.of(linked));
+              } else {
+                Files.copy(content, path);
+              }
             }
           }
         }

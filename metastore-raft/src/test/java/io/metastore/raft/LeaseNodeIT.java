@@ -38,8 +38,7 @@ final class LeaseNodeIT {
   @ValueSource(strings = {"memory", "rocksdb"})
   @DisplayName("57, 63: a lease gets the shortest TTL, lives for it from each renewal, and ends")
   void leaseIsKeptAliveAndExpires(String engine) throws Exception {
-    try (Node node = Node.start(Nodes.options(directory.resolve("data"), engine))) {
-      assertTrue(node.awaitReady(TIMEOUT));
+    try (Node node = Nodes.startReady(Nodes.options(directory.resolve("data"), engine))) {
       long lease = 5;
       OptionalLong renewed = keptAlive(node, lease);
       while (renewed.isEmpty()) {
@@ -89,14 +88,12 @@ final class LeaseNodeIT {
   @DisplayName("62: a lease survives a restart with its keys, and ends")
   void leaseSurvivesARestartAndExpires(String engine) throws Exception {
     NodeOptions options = Nodes.options(directory.resolve("data"), engine);
-    try (Node node = Node.start(options)) {
-      assertTrue(node.awaitReady(TIMEOUT));
+    try (Node node = Nodes.startReady(options)) {
       grant(node, -7, 1000);
       grant(node, 8, 100_000);
       put(node, -7);
     }
-    try (Node node = Node.start(options)) {
-      assertTrue(node.awaitReady(TIMEOUT));
+    try (Node node = Nodes.startReady(options)) {
       assertEquals(
           List.of(-7L, 8L),
           get(node.store().leaseLeases(LeaseLeasesRequest.getDefaultInstance(), TIMEOUT))

@@ -55,8 +55,7 @@ final class NodeMaintenanceTest {
     NodeOptions options = options(temp.resolve("data"), engine);
     CompactionRequest compaction =
         CompactionRequest.newBuilder().setRevision(600).setPhysical(true).build();
-    try (Node node = Node.start(options)) {
-      assertTrue(node.awaitReady(TIMEOUT));
+    try (Node node = Nodes.startReady(options)) {
       for (int i = 0; i < 700; i++) {
         put(node, "k", "v" + i);
       }
@@ -67,8 +66,7 @@ final class NodeMaintenanceTest {
       assertNotEquals(before.getHash(), hash(node).getHash());
       assertEquals(600, hash(node).getCompactRevision());
     }
-    try (Node node = Node.start(options)) {
-      assertTrue(node.awaitReady(TIMEOUT));
+    try (Node node = Nodes.startReady(options)) {
       assertEquals(600, hash(node).getCompactRevision());
       assertEquals(ErrorCode.COMPACTED, refusal(node.store().compact(compaction, TIMEOUT)));
     }
@@ -84,8 +82,7 @@ final class NodeMaintenanceTest {
             .setKey(ByteString.copyFromUtf8("large"))
             .setValue(ByteString.copyFrom(new byte[1_000_000]))
             .build();
-    try (Node node = Node.start(options)) {
-      assertTrue(node.awaitReady(TIMEOUT));
+    try (Node node = Nodes.startReady(options)) {
       put(node, "k", "v");
       int puts = 0;
       while (node.store().put(large, TIMEOUT).handle((done, failure) -> failure == null).get()) {
@@ -102,8 +99,7 @@ final class NodeMaintenanceTest {
       delete(node, "k");
     }
     // With a larger quota and automatic disarming the alarm ends.
-    try (Node node = Node.start(withMaintenance(options, 1 << 30, true))) {
-      assertTrue(node.awaitReady(TIMEOUT));
+    try (Node node = Nodes.startReady(withMaintenance(options, 1 << 30, true))) {
       long deadline = System.nanoTime() + TIMEOUT.toNanos();
       while (!node.store().alarms().isEmpty()) {
         assertTrue(System.nanoTime() < deadline, "the alarm stays");
@@ -124,8 +120,7 @@ final class NodeMaintenanceTest {
         TxnRequest.newBuilder().addAllSuccess(Collections.nCopies(128, list)).build();
     Random random = new Random(1);
     try (Node node =
-        Node.start(withMaintenance(options(temp.resolve("data"), "rocksdb"), quota, false))) {
-      assertTrue(node.awaitReady(TIMEOUT));
+        Nodes.startReady(withMaintenance(options(temp.resolve("data"), "rocksdb"), quota, false))) {
       for (int round = 0; round < 10; round++) {
         long revision = 0;
         for (int key = 0; key < 4; key++) {
@@ -163,8 +158,7 @@ final class NodeMaintenanceTest {
   @DisplayName(
       "82: on a disk with space, the alarm of the disk ends, and that of an operator stays")
   void onlyTheAlarmOfTheDiskEndsByItself() throws Exception {
-    try (Node node = Node.start(options(temp.resolve("data"), "memory"))) {
-      assertTrue(node.awaitReady(TIMEOUT));
+    try (Node node = Nodes.startReady(options(temp.resolve("data"), "memory"))) {
       long member = node.consensus().memberId();
       AlarmRequest.Builder raise =
           AlarmRequest.newBuilder()
@@ -184,8 +178,7 @@ final class NodeMaintenanceTest {
   void spaceComesBackByCompaction(String engine) throws Exception {
     NodeOptions options =
         withMaintenance(options(temp.resolve("data"), engine), QUOTA_BYTES, false);
-    try (Node node = Node.start(options)) {
-      assertTrue(node.awaitReady(TIMEOUT));
+    try (Node node = Nodes.startReady(options)) {
       byte[] value = new byte[500_000];
       new Random(1).nextBytes(value);
       PutRequest large =
@@ -222,8 +215,7 @@ final class NodeMaintenanceTest {
   void aFewLargeDeletedValuesGiveTheirSpaceBack() throws Exception {
     Random random = new Random(1);
     NodeOptions options = options(temp.resolve("data"), "rocksdb");
-    try (Node node = Node.start(options)) {
-      assertTrue(node.awaitReady(TIMEOUT));
+    try (Node node = Nodes.startReady(options)) {
       for (int key = 0; key < 5; key++) {
         result(putRandom(node, key, random));
       }
@@ -235,8 +227,7 @@ final class NodeMaintenanceTest {
         delete(node, "k" + key);
       }
     }
-    try (Node node = Node.start(withMaintenance(options, QUOTA_BYTES, false))) {
-      assertTrue(node.awaitReady(TIMEOUT));
+    try (Node node = Nodes.startReady(withMaintenance(options, QUOTA_BYTES, false))) {
       var unused = Nodes.all(node); // waits for the replay of the log
       assertEquals(ErrorCode.NO_SPACE, refusal(putRandom(node, 0, random)));
       compactAll(node, /* physical= */ false);

@@ -59,6 +59,7 @@ final class StoredDataIT {
     assertTrue(fixtures().contains(new Fixture("format-4", "rocksdb")));
     assertTrue(fixtures().contains(new Fixture("format-5", "rocksdb")));
     assertTrue(fixtures().contains(new Fixture("format-6", "rocksdb")));
+    assertTrue(fixtures().contains(new Fixture("format-7", "rocksdb")));
   }
 
   @ParameterizedTest

@@ -30,7 +30,9 @@ final class StoredHistoriesIT {
 
   static List<Fixture> fixtures() {
     return List.of(
-        new Fixture("histories-0.6.0", "rocksdb"), new Fixture("histories-0.7.0", "rocksdb"));
+        new Fixture("histories-0.6.0", "rocksdb"),
+        new Fixture("histories-0.7.0", "rocksdb"),
+        new Fixture("histories-0.8.0", "rocksdb"));
   }
 
   private List<ArchiveSeries> unpack(Fixture fixture) throws IOException {

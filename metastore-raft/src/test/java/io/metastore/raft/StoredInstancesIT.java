@@ -22,7 +22,11 @@ final class StoredInstancesIT {
 
   static List<Fixture> fixtures() {
     return List.of(
-        new Fixture("automatic-0.4.0", "rocksdb"), new Fixture("automatic-0.5.0", "rocksdb"));
+        new Fixture("automatic-0.4.0", "rocksdb"),
+        new Fixture("automatic-0.5.0", "rocksdb"),
+        new Fixture("automatic-0.6.0", "rocksdb"),
+        new Fixture("automatic-0.7.0", "rocksdb"),
+        new Fixture("automatic-0.8.0", "rocksdb"));
   }
 
   @ParameterizedTest

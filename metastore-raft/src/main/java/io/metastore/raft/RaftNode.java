@@ -147,6 +147,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner, PeerAuthori
     if (autopilot != null) {
       report.addVotersMissing(autopilot::votersMissing);
     }
+    var unusedWake = clients.auth().enabled().thenRun(replication.peerKey()::wake);
     ignoredList = new IgnoredList(start, views);
     programGate = new ProgramGate(this);
     var unused = timerFailure.thenAccept(lifecycle::fail);
@@ -176,7 +177,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner, PeerAuthori
           upkeep.start(
               scope, applyLoop, retention, clients.store(), replication.log(), isInstance());
           guards.start(scope, engine, upkeep.flusher(), replacement, repair, lifecycle::fail);
-          replication.membership().startProbing(scope, probe);
+          replication.membership().startProbing(scope, probe, replication.peerKey()::isClosed);
           backups.start(this, options, directory.identity().clusterId());
           if (autopilot != null) {
             autopilot.start(scope, lifecycle::fail);
@@ -205,6 +206,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner, PeerAuthori
   private void clusterChanged() {
     VersionGuard.changed(views, directory, engine);
     replication.membership().changed();
+    replication.peerKey().wake();
   }
 
   private void logStart(long storedRevision) {

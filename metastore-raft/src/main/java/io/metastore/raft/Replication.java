@@ -47,6 +47,7 @@ import io.metastore.raft.peer.ClusterClock;
 import io.metastore.raft.peer.OutageLog;
 import io.metastore.raft.peer.PeerClient;
 import io.metastore.raft.peer.PeerHealthLog;
+import io.metastore.raft.peerkey.KeyKeeper;
 import io.metastore.raft.ratis.RatisLogReader;
 import io.metastore.raft.ratis.RatisMembership;
 import io.metastore.raft.ratis.RatisRaftLog;
@@ -97,6 +98,7 @@ final class Replication {
   private final Startup startup;
   private final ClusterLog cluster;
   private final Membership membership;
+  private final KeyKeeper peerKey;
   private final @Nullable Archiver archiver;
   private final EarlierBackups earlierBackups;
   private final @Nullable StorageException damageAtStart;
@@ -147,6 +149,8 @@ final class Replication {
     membership =
         new Membership(options, directory.identity(), cluster, consensus, views, peers, timer);
     log.onChange(membership::changed);
+    peerKey = new KeyKeeper(options, directory, localPeer, views, consensus, cluster);
+    log.onChange(peerKey::wake);
     archiver = start.backups().archive().map(this::newArchiver).orElse(null);
     boolean founds = AdmissionRounds.foundsEmptyWithOthers(directory.identity());
     earlierBackups = new EarlierBackups(founds ? start.backups().plans() : List.of());
@@ -227,6 +231,7 @@ final class Replication {
   }
 
   private void startPeerTasks(TaskScope scope) {
+    peerKey.start(scope, ratis.link(), () -> readiness.state().meets(Need.SERIALIZABLE_READ));
     scope.forkRetrying("cluster-clock", () -> clock.run(peers, this::timekeepers, log::status));
     long self = directory.identity().memberId();
     var urls =
@@ -388,6 +393,10 @@ final class Replication {
 
   Readiness readiness() {
     return readiness;
+  }
+
+  KeyKeeper peerKey() {
+    return peerKey;
   }
 
   Membership membership() {

@@ -129,7 +129,7 @@ class EmbeddedJoinIT {
       Metastore a = members.open(members.founder("a", "a"));
       enableAuthentication(a);
       Member b = members.joiner("b", members.url("a"));
-      members.assertRefused("authentication", b);
+      members.assertRefused("need a credential", b);
 
       var unused = a.admin().addLearner(List.of(b.peerUrl()));
       awaitVoters(members.open(b), 2);

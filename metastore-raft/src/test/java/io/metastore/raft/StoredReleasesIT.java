@@ -81,7 +81,7 @@ final class StoredReleasesIT {
             usual.peerSockets(),
             usual.advertisePeerUrls(),
             usual.advertiseClientUrls(),
-            usual.peerTls(),
+            usual.security(),
             new RaftLogOptions(directory, true, false));
     return Nodes.with(options, member, options.maintenance());
   }

@@ -25,7 +25,7 @@ final class UnsyncedLogTest {
             synced.peerSockets(),
             synced.advertisePeerUrls(),
             synced.advertiseClientUrls(),
-            synced.peerTls(),
+            synced.security(),
             new RaftLogOptions(Optional.empty(), false, false));
     NodeOptions options = Nodes.with(usual, unsynced, usual.maintenance());
     try (Node node = Nodes.startReady(options)) {

@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +23,8 @@ public final class PasswordFile {
   private final @Nullable Path path;
   private final String mistake;
   private final ReentrantLock lock = new ReentrantLock();
-  // Guarded by lock. Null until the file has been read.
-  private byte @Nullable [] content;
+  // Written under the lock. Null until the file has been read.
+  private volatile byte @Nullable [] content;
 
   /** Names the file, and does not read it yet. */
   public PasswordFile(Path path) {
@@ -101,5 +102,14 @@ public final class PasswordFile {
 
   private StartException refusal(String reason) {
     return new StartException("initial-root-password-file", String.valueOf(path), reason);
+  }
+
+  /** Returns the password; empty if there is none, or if it would have to come through a pipe. */
+  Optional<String> withoutWaiting() {
+    try {
+      return content != null || isRegular() ? Optional.of(password()) : Optional.empty();
+    } catch (StartException unusable) {
+      return Optional.empty(); // InitialRoot reports the reason
+    }
   }
 }

@@ -37,7 +37,7 @@ public record ClientSecurity(PortTls port, boolean identifiesUsers) {
    * @throws ConfigException for the first such URL
    */
   void requireChecked(Resolution found, ListenAddresses listen) throws ConfigException {
-    if (tls().filter(tls -> tls.trust().verified() == TrustOptions.Verified.BOTH).isEmpty()) {
+    if (!demandsCertificates()) {
       return;
     }
     List<URI> urls = Stream.concat(listen.clients().stream(), listen.http().stream()).toList();
@@ -71,6 +71,11 @@ public record ClientSecurity(PortTls port, boolean identifiesUsers) {
   /** Returns certificates and rules; empty if the server has no certificate. */
   public Optional<TlsOptions> tls() {
     return port.options();
+  }
+
+  /** Returns true if a client with TLS must show a certificate. */
+  public boolean demandsCertificates() {
+    return tls().filter(tls -> tls.trust().verified() == TrustOptions.Verified.BOTH).isPresent();
   }
 
   /** See {@link PortTls#autoValidity}. */

@@ -9,6 +9,7 @@ import io.metastore.app.audit.AuditWriter;
 import io.metastore.app.audit.OwnActions;
 import io.metastore.app.auth.InitialRoot;
 import io.metastore.app.auth.PasswordFile;
+import io.metastore.app.auth.PeerPassword;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.config.value.MetricsDetail;
 import io.metastore.app.metrics.CertificateGauge;
@@ -25,6 +26,7 @@ import io.metastore.raft.options.ClusterEntry;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.PeerAccess;
 import io.metastore.raft.options.StartException;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.net.InetSocketAddress;
@@ -124,7 +126,7 @@ public final class Server implements AutoCloseable {
       OwnActions own = new OwnActions(audit);
       var monitor =
           new MemberMonitor(registry, certificates, own, config.service().log().slowRequests());
-      Node node = nodes.start(options(config, storage, peers, monitor.receiver()));
+      Node node = nodes.start(options(config, storage, peers, rootPassword, monitor.receiver()));
       try {
         monitor.observe(node, config.maintenance().quotaBytes());
         config.membership().finalizeAfter().ifPresent(node::finalizeUpgradesAfter);
@@ -282,6 +284,7 @@ public final class Server implements AutoCloseable {
       ServerConfig config,
       StorageEngineProvider storage,
       PortAddresses peers,
+      Optional<PasswordFile> rootPassword,
       ServerMetrics metrics)
       throws StartException {
     ServerConfig.MemberSettings member = config.member();
@@ -292,7 +295,10 @@ public final class Server implements AutoCloseable {
             peers.addresses().stream().map(ListenAddress::socket).toList(),
             member.advertisePeerUrls(),
             member.advertiseClientUrls(),
-            ServerCertificates.ofPeers(config),
+            new PeerAccess(
+                ServerCertificates.ofPeers(config),
+                rootPassword.isPresent() || config.service().tls().clients().demandsCertificates(),
+                new PeerPassword(rootPassword)),
             config.engine().log()),
         new EngineOptions(storage, config.engine().settings()),
         config.cluster(),

@@ -76,6 +76,7 @@ public final class Entrance {
     this.options = options;
     this.settings = settings;
     this.stranger = stranger;
+    stranger.keys().setToken(settings.token());
   }
 
   /**

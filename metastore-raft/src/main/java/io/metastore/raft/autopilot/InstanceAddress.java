@@ -88,7 +88,7 @@ public final class InstanceAddress {
             sockets(settings.peerListen().orElseGet(() -> socket(at)), settings, Resolver.SYSTEM),
             List.of(url),
             given.advertiseClientUrls(),
-            given.peerTls(),
+            given.security(),
             given.log());
     var cluster =
         new ClusterOptions(

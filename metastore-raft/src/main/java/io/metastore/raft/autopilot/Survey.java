@@ -7,6 +7,7 @@ import io.metastore.core.message.InstanceState;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.raft.join.ClusterProbe;
+import io.metastore.raft.peerkey.KeyIssuer;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerAnswers;
 import java.io.IOException;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Survey(
     Map<String, InstanceState> answers, Map<String, String> unclear, List<String> missing) {
-  static final String OTHER_TOKEN = "it has another cluster token";
+  static final String OTHER_TOKEN = KeyIssuer.OTHER_TOKEN;
 
   /**
    * Asks all instances at once. Blocks.

@@ -6,6 +6,7 @@ import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
+import io.metastore.raft.peerkey.KeyFile;
 import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerTls;
@@ -36,6 +37,8 @@ public final class LocalPeers {
       throws StartException {
     Optional<PeerTransportProvider> provider = InstalledTransports.chosenBy(options);
     LocalPeer peer = open(options.member(), closing);
+    peer.keys().setMember(options.member());
+    KeyFile.load(options.member().dataDirectory(), peer.keys());
     peer.routes().advertise(options.member().advertisePeerUrls());
     options.cluster().initialCluster().values().forEach(peer.routes()::addUrls);
     if (provider.isEmpty() || options.member().peerSockets().isEmpty()) {
@@ -82,8 +85,9 @@ public final class LocalPeers {
     LogLine.warn(LOG)
         .addKeyValue("address", address)
         .log(
-            "other members need no certificate: whoever can connect to this port can read and change"
-                + " all data; use --peer-cert-file, --peer-key-file and --peer-trusted-ca-file, or"
-                + " keep the port in a network that you trust");
+            "other members need no certificate: whoever can intercept their traffic can read and"
+                + " change all data, and so can whoever connects while clients need no credential;"
+                + " use --peer-cert-file, --peer-key-file and --peer-trusted-ca-file, or keep the"
+                + " port in a network that you trust");
   }
 }

@@ -22,7 +22,10 @@ public enum ClusterNote {
   /** The history has the default limit. The text says since when. */
   HISTORY("history-limit"),
   /** The cluster began with a backup. The text is the hash of the backup's contents. */
-  RESTORED("restored-from");
+  RESTORED("restored-from"),
+
+  /** The members prove a key to each other. The text has the key. */
+  PEER_KEY(MemberFiles.PEER_KEY);
 
   private final String file;
 

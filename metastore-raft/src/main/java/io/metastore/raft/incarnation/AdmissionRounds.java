@@ -212,6 +212,7 @@ public final class AdmissionRounds {
     String name = identity.name() + "/admission";
     var outcomes = PeerAnswers.gather(name, asked, at -> ask(at, patience, answers)).answers();
     if (contacted
+        || network.own().key().demander().isPresent()
         || !AdmissionRules.ofVoters(standing, answers).values().stream()
             .allMatch(a -> a.getLog().getBlank())) {
       incarnation.recordClusterInUse();

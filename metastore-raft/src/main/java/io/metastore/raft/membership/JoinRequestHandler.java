@@ -79,7 +79,7 @@ final class JoinRequestHandler {
   /**
    * Creates the handler.
    *
-   * @param authenticates returns true while authentication is enabled
+   * @param authenticates returns true while authentication is on, and no peer key is required
    * @param version returns the cluster version
    */
   JoinRequestHandler(
@@ -298,7 +298,9 @@ final class JoinRequestHandler {
     // As in etcd, a change of the members then needs a credential, and the token is none.
     if (authenticates.getAsBoolean() && !options.member().demandsCertificates()) {
       return Optional.of(
-          refusal("it has authentication, but no TLS between members; " + ADD_FIRST));
+          version.getAsInt() < ClusterVersion.V8.number()
+              ? refusal("it has authentication, but no TLS between members; " + ADD_FIRST)
+              : retryLater("it has authentication, and has no peer key yet"));
     }
     return Optional.empty();
   }

@@ -143,10 +143,16 @@ public final class Membership implements AutoCloseable {
     return !identity.founders().isEmpty() && changes.log().isNew();
   }
 
-  /** Starts the tasks that deal with nodes outside the cluster. */
-  public void startProbing(TaskScope scope, ClusterProbe probe) {
+  /**
+   * Starts the tasks that deal with nodes outside the cluster.
+   *
+   * @param closed true if the peer port demands the peer key
+   */
+  public void startProbing(TaskScope scope, ClusterProbe probe, BooleanSupplier closed) {
     // Instances must add themselves. Their token has no default, so it serves as their credential.
-    BooleanSupplier needsCredential = () -> instances == null && views.auth().enabled();
+    // Once the peer key is required, only a node that has proved it can ask.
+    BooleanSupplier needsCredential =
+        () -> instances == null && views.auth().enabled() && !closed.getAsBoolean();
     joinRequests =
         new JoinRequestHandler(
             options, newMembers, needsCredential, upgrades::version, probe, scope);

@@ -19,8 +19,7 @@ import java.util.Optional;
  *     sockets. None for a cluster that will never have other members
  * @param advertisePeerUrls URLs under which the other members reach this one
  * @param advertiseClientUrls URLs that clients get in the member list
- * @param peerTls TLS between members; empty for connections in the clear. The own port has TLS only
- *     if an advertised URL says so
+ * @param security who may use the peer port. The own port has TLS only if an advertised URL says so
  * @param log place, durability and transport of the Raft log
  */
 public record MemberOptions(
@@ -29,7 +28,7 @@ public record MemberOptions(
     List<SocketAddress> peerSockets,
     List<URI> advertisePeerUrls,
     List<URI> advertiseClientUrls,
-    Optional<TlsOptions> peerTls,
+    PeerAccess security,
     RaftLogOptions log) {
   public MemberOptions {
     peerSockets = List.copyOf(peerSockets);
@@ -52,8 +51,13 @@ public record MemberOptions(
         peerListen.map(List::<SocketAddress>of).orElse(List.of()),
         advertisePeerUrls,
         advertiseClientUrls,
-        peerTls,
+        PeerAccess.of(peerTls),
         log);
+  }
+
+  /** Returns the TLS between members; empty for connections in the clear. */
+  public Optional<TlsOptions> peerTls() {
+    return security.tls();
   }
 
   /** Returns the first host and port of {@link #peerSockets}; empty if there is none. */
@@ -64,7 +68,9 @@ public record MemberOptions(
   /** Returns true if the peer port accepts only members with a trusted certificate. */
   public boolean demandsCertificates() {
     return advertisePeerUrls.stream().anyMatch(Urls::isSecure)
-        && peerTls.filter(tls -> tls.trust().verified() == TrustOptions.Verified.BOTH).isPresent();
+        && peerTls()
+            .filter(tls -> tls.trust().verified() == TrustOptions.Verified.BOTH)
+            .isPresent();
   }
 
   /** Returns the {@link #peerSockets} that are a host and a port. */
@@ -88,20 +94,19 @@ public record MemberOptions(
         List.of(peerListen),
         advertisePeerUrls,
         advertiseClientUrls,
-        Optional.empty(),
+        PeerAccess.of(Optional.empty()),
         RaftLogOptions.DEFAULT);
   }
 
   /** Returns the same options with TLS between members. */
   public MemberOptions withPeerTls(TlsOptions tls) {
+    return withSecurity(security.withTls(tls));
+  }
+
+  /** Returns the same options with other rules for the peer port. */
+  public MemberOptions withSecurity(PeerAccess other) {
     return new MemberOptions(
-        name,
-        dataDirectory,
-        peerSockets,
-        advertisePeerUrls,
-        advertiseClientUrls,
-        Optional.of(tls),
-        log);
+        name, dataDirectory, peerSockets, advertisePeerUrls, advertiseClientUrls, other, log);
   }
 
   /** Returns the same options with another transport between members, by its name. */
@@ -113,7 +118,7 @@ public record MemberOptions(
         peerSockets,
         advertisePeerUrls,
         advertiseClientUrls,
-        peerTls,
+        security,
         new RaftLogOptions(log.directory(), log.synced(), log.readLeases(), transport));
   }
 
@@ -125,7 +130,7 @@ public record MemberOptions(
         List.of(),
         advertisePeerUrls,
         advertiseClientUrls,
-        Optional.empty(),
+        PeerAccess.of(Optional.empty()),
         log);
   }
 }

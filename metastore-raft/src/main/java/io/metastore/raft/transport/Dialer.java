@@ -6,7 +6,8 @@ import java.time.Duration;
 
 /**
  * Start of each connection that this member opens, with any transport: the choice of a route, the
- * check of the cluster and the member that answer, and the {@link Handshake}. Stateless.
+ * check of the cluster and the member that answer, and the {@link Handshake} with its {@link
+ * CallerProof}. Stateless.
  */
 final class Dialer {
   private Dialer() {}
@@ -17,10 +18,10 @@ final class Dialer {
    * @param channel closing it ends this method, too
    * @param timeout for the connection, and for the handshake
    * @param greetingMax for TLS and the greeting, which may be slow when a machine is busy
-   * @return greeting of the other member
+   * @return the proof, which has the greeting of the other member
    * @throws ProtocolException if another member than the wanted one answers
    */
-  static Greeting open(
+  static CallerProof open(
       PeerChannel channel, PeerAddress to, LocalPeer own, Duration timeout, Duration greetingMax)
       throws IOException {
     PeerRoutes.Route route = null;
@@ -37,7 +38,7 @@ final class Dialer {
     }
   }
 
-  private static Greeting introduce(
+  private static CallerProof introduce(
       PeerChannel channel,
       PeerRoutes.Route route,
       LocalPeer own,
@@ -47,9 +48,8 @@ final class Dialer {
     TlsChoice choice = own.routes().tls();
     String address = route.to().address();
     try {
-      Greeting peer =
-          channel.greet(
-              own.tls().filter(tls -> choice.isUsedAt(address)).orElse(null), greetingMax);
+      PeerTls tls = own.tls().filter(usable -> choice.isUsedAt(address)).orElse(null);
+      Greeting peer = channel.greet(tls, greetingMax);
       own.greeting().requireSameCluster(peer);
       if (!route.to().accepts(peer)) {
         throw new ProtocolException(
@@ -58,14 +58,20 @@ final class Dialer {
                 + " answers at the address of member "
                 + Long.toHexString(route.to().member()));
       }
+      CallerProof proof = new CallerProof(own, route.to(), peer, tls != null);
       if (own.handshake().isPresent()) {
         Handshake handshake = own.handshake().get();
         channel.setReadTimeout(timeout);
-        channel.write(Frame.request(RequestKind.QUESTION, 0, handshake.question(peer.member())));
-        handshake.answered(peer.member(), channel.read().answer());
+        CallerProof.Exchange exchange =
+            (kind, body) -> {
+              channel.write(Frame.request(kind, 0, body));
+              return channel.read().answer();
+            };
+        byte[] question = handshake.question(peer.member());
+        handshake.answered(peer.member(), proof.ask(exchange, RequestKind.QUESTION, question));
         channel.setReadTimeout(Duration.ZERO);
       }
-      return peer;
+      return proof;
     } catch (IOException e) {
       // A new node must not bring a port in the clear into a cluster with TLS.
       if (!own.greeting().equals(Greeting.STRANGER)) {

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connection to the peer port, with any transport. It is the only way from a transport to the
- * {@link RequestHandler}, and passes no request on before it has accepted a greeting.
+ * {@link RequestHandler}, and passes no request on before it has accepted a greeting. A closed
+ * member also demands the proof of its {@link PeerKey}.
  *
  * <p>Thread-safe. The transport closes it when the connection ends; closing twice is harmless.
  */
@@ -25,7 +26,10 @@ public final class IncomingConnection implements AutoCloseable {
   private final SocketAddress remote;
   private final Runnable end;
   private final long acceptedNanos = System.nanoTime();
+  private final CalleeProof proof;
   private volatile @Nullable Greeting peer;
+  // True once a request has reached the handler.
+  private volatile boolean served;
   private volatile boolean closed;
 
   IncomingConnection(
@@ -39,6 +43,7 @@ public final class IncomingConnection implements AutoCloseable {
     this.handler = handler;
     this.remote = remote;
     this.end = end;
+    proof = new CalleeProof(own, remote);
   }
 
   /**
@@ -49,7 +54,7 @@ public final class IncomingConnection implements AutoCloseable {
   public void greeted(Greeting from) throws ProtocolException {
     own.greeting().requireSameCluster(from);
     peer = from;
-    if (member().isPresent()) {
+    if (isOfThisCluster(from)) {
       all.changed();
       own.routes().accepted(from.member(), remote, this);
       if (closed) {
@@ -61,9 +66,18 @@ public final class IncomingConnection implements AutoCloseable {
   /** Returns the member of this cluster that has greeted; empty for any other caller. */
   OptionalLong member() {
     Greeting from = peer;
-    return from != null && from.member() != 0 && from.cluster() == own.greeting().cluster()
+    return from != null && isOfThisCluster(from) && proof.isTrusted()
         ? OptionalLong.of(from.member())
         : OptionalLong.empty();
+  }
+
+  private boolean isOfThisCluster(Greeting from) {
+    return from.member() != 0 && from.cluster() == own.greeting().cluster();
+  }
+
+  /** Returns true if the other end may send any request. */
+  boolean isTrusted() {
+    return isGreeted() && proof.isTrusted();
   }
 
   long acceptedNanos() {
@@ -105,6 +119,17 @@ public final class IncomingConnection implements AutoCloseable {
       if (from == null) {
         throw new ProtocolException("the other side sent a request without a greeting");
       }
+      if (kind == RequestKind.KEY) {
+        return proveOrFetch(from, body);
+      }
+      if (!proof.isTrusted()) {
+        if (served) {
+          // This member has closed since. The other end proves the key on its next connection.
+          close();
+        }
+        throw new IOException(CalleeProof.NO_PROOF);
+      }
+      served = true;
       return handler.handle(from, kind, body);
     } catch (IOException e) {
       refused(e);
@@ -112,6 +137,15 @@ public final class IncomingConnection implements AutoCloseable {
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  private CompletableFuture<byte[]> proveOrFetch(Greeting from, byte[] body) throws IOException {
+    boolean wasMember = member().isPresent();
+    CompletableFuture<byte[]> answer = proof.answer(from, body);
+    if (!wasMember && member().isPresent()) {
+      all.changed();
+    }
+    return answer;
   }
 
   @Override

@@ -35,6 +35,8 @@ public final class IncomingConnections {
   private final RequestHandler handler;
   // Nearly always empty, and read for every request.
   private volatile Set<Long> unheard = Set.of();
+  // Changes once.
+  private volatile boolean portOpen = true;
   private final Semaphore changes = new Signals();
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, and in the order of their arrival.
@@ -85,7 +87,7 @@ public final class IncomingConnections {
           .addKeyValue("connections-max", limit())
           .log("peer port has too many connections, refusing more; is it used by clients?");
     }
-    Optional<IncomingConnection> stranger = open.stream().filter(c -> !c.isGreeted()).findFirst();
+    Optional<IncomingConnection> stranger = open.stream().filter(c -> !c.isTrusted()).findFirst();
     stranger.ifPresent(IncomingConnection::close);
     return stranger.isPresent();
   }
@@ -137,6 +139,14 @@ public final class IncomingConnections {
     } finally {
       lock.unlock();
     }
+  }
+
+  boolean isOpen() {
+    return portOpen;
+  }
+
+  void portClosed() {
+    portOpen = false;
   }
 
   /** Closes all connections. */

@@ -16,7 +16,7 @@ public enum Lane {
     return switch (kind) {
       case HEARTBEAT, COMMIT, VOTE, ELECTION, READ_INDEX, TERM -> CONTROL;
       case APPEND, SNAPSHOT, PROPOSAL -> ENTRIES;
-      case QUESTION -> QUESTIONS;
+      case QUESTION, KEY -> QUESTIONS;
     };
   }
 }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param refusals log of connections that fail because the members do not fit together
  * @param routes ways to the other members
  * @param handshake first exchange on the connections that this member opens; empty for none
+ * @param keys keys that members prove to each other
  */
 public record LocalPeer(
     Greeting greeting,
@@ -21,26 +22,37 @@ public record LocalPeer(
     Optional<PeerTls> tls,
     RefusalLog refusals,
     PeerRoutes routes,
-    Optional<Handshake> handshake) {
+    Optional<Handshake> handshake,
+    Keyring keys) {
   /** Returns this end with another greeting. */
   public LocalPeer greeting(Greeting other) {
-    return new LocalPeer(other, transport, tls, refusals, routes, handshake);
+    return new LocalPeer(other, transport, tls, refusals, routes, handshake, keys);
   }
 
   /** Returns this end with another transport. */
   public LocalPeer transport(PeerTransport other) {
-    return new LocalPeer(greeting, other, tls, refusals, routes, handshake);
+    return new LocalPeer(greeting, other, tls, refusals, routes, handshake, keys);
   }
 
   /** Returns this end with or without TLS. */
   LocalPeer tls(@Nullable PeerTls other) {
     return new LocalPeer(
-        greeting, transport, Optional.ofNullable(other), refusals, routes, handshake);
+        greeting, transport, Optional.ofNullable(other), refusals, routes, handshake, keys);
   }
 
   /** Returns this end with a handshake. */
   public LocalPeer handshake(Handshake first) {
-    return new LocalPeer(greeting, transport, tls, refusals, routes, Optional.of(first));
+    return new LocalPeer(greeting, transport, tls, refusals, routes, Optional.of(first), keys);
+  }
+
+  /** Returns the key of this member's cluster. */
+  public PeerKey key() {
+    return keys.of(greeting.cluster());
+  }
+
+  /** Returns this end without a handshake. */
+  LocalPeer unintroduced() {
+    return new LocalPeer(greeting, transport, tls, refusals, routes, Optional.empty(), keys);
   }
 
   /** Returns the end of a member that connects in the clear. */
@@ -61,6 +73,7 @@ public record LocalPeer(
         Optional.ofNullable(tls),
         log,
         new PeerRoutes(resolver, log),
-        Optional.empty());
+        Optional.empty(),
+        new Keyring());
   }
 }

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * would be slow to notice a broken network. Questions have their own timeouts, so that the fetch of
  * a snapshot outlasts a short outage.
  *
- * <p>Thread-safe; only {@link #awaitChange} blocks. Closing twice is harmless.
+ * <p>Thread-safe; only {@link #awaitChange} and {@link #prove} block. Closing twice is harmless.
  */
 public final class PeerLink implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
@@ -173,6 +173,15 @@ public final class PeerLink implements AutoCloseable {
   public boolean isFailedSince(PeerAddress address, Lane lane, long nanos) {
     Long failed = failedNanos.get(new Target(address, lane));
     return failed != null && failed - nanos >= 0;
+  }
+
+  /**
+   * Proves a new {@link PeerKey} on the open connections, so that they last when it is required.
+   *
+   * @return false if one of them has no proof yet
+   */
+  public boolean prove(Duration timeout) {
+    return connections.values().stream().filter(open -> !open.prove(timeout)).toList().isEmpty();
   }
 
   /** Closes the connections to one member. The next request opens a new one. */

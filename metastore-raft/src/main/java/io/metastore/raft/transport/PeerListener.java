@@ -24,7 +24,15 @@ public record PeerListener(PeerPort port, IncomingConnections callers) implement
     IncomingConnections callers = new IncomingConnections(own, handler);
     LocalPeer port =
         own.tls(own.tls().filter(tls -> own.routes().tls().isUsedAtOwnPort()).orElse(null));
-    return new PeerListener(own.transport().listen(name, addresses, port, callers), callers);
+    Opener opener =
+        () -> new PeerListener(own.transport().listen(name, addresses, port, callers), callers);
+    return own.keys().fetch().openPort(opener);
+  }
+
+  /** Step that opens the port. */
+  @FunctionalInterface
+  interface Opener {
+    PeerListener open() throws IOException;
   }
 
   /** Returns the first address that it listens on, which must be a host and a port. */
@@ -34,6 +42,7 @@ public record PeerListener(PeerPort port, IncomingConnections callers) implement
 
   @Override
   public void close() throws IOException {
+    callers.portClosed();
     port.close();
   }
 }

@@ -204,7 +204,9 @@ public final class PeerRoutes {
 
   private Optional<Caller> caller(PeerAddress to) {
     long member = to.member() != 0 ? to.member() : members.getOrDefault(to.address(), 0L);
-    return callers.stream().filter(caller -> caller.member() == member).findFirst();
+    return callers.stream()
+        .filter(caller -> caller.member() == member && caller.connection().isTrusted())
+        .findFirst();
   }
 
   /** Returns true if an address needs no name, or DNS has its name. Blocks. */

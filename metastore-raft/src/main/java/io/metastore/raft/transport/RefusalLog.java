@@ -73,6 +73,16 @@ final class RefusalLog {
                             : "connection to the peer port refused"));
   }
 
+  /** Writes a line about a member that gives no peer key, unless there was one a moment ago. */
+  void add(PeerAddress member, ProtocolException refusal) {
+    if (isDue(new Source(member.address(), true, "no key"))) {
+      LogLine.warn(LOG)
+          .addKeyValue("address", member)
+          .addKeyValue("because", refusal.getMessage())
+          .log("another member does not admit this one");
+    }
+  }
+
   /** Returns the host at the other end of a connection; this one for a Unix socket. */
   static InetAddress host(SocketAddress remote) {
     return remote instanceof InetSocketAddress ip

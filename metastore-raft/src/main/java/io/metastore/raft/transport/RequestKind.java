@@ -21,7 +21,9 @@ public enum RequestKind {
   /** Question outside the log. */
   QUESTION(8),
   /** Question for the latest term that the receiver knows. */
-  TERM(9);
+  TERM(9),
+  /** Proof of the {@link PeerKey}, or a step of its way to a member that lacks it. */
+  KEY(10);
 
   private final byte code;
 
@@ -45,7 +47,7 @@ public enum RequestKind {
   boolean isAnsweredAtOnce() {
     return switch (this) {
       case APPEND, HEARTBEAT, READ_INDEX, TERM, PROPOSAL -> true;
-      case COMMIT, VOTE, ELECTION, SNAPSHOT, QUESTION -> false;
+      case COMMIT, VOTE, ELECTION, SNAPSHOT, QUESTION, KEY -> false;
     };
   }
 

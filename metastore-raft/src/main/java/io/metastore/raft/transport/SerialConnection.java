@@ -20,7 +20,7 @@ public final class SerialConnection extends AbstractInterruptibleChannel {
   private final LocalPeer own;
   private final Duration connectTimeout;
   private final Duration answerTimeout;
-  private @Nullable Greeting peer;
+  private @Nullable CallerProof proof;
   private long calls;
 
   /**
@@ -45,7 +45,11 @@ public final class SerialConnection extends AbstractInterruptibleChannel {
 
   /** Returns who is at the other end. TLS and the greeting get some additional time. */
   public Greeting peer(Duration patience) throws IOException {
-    Greeting known = peer;
+    return connect(patience).peer();
+  }
+
+  private CallerProof connect(Duration patience) throws IOException {
+    CallerProof known = proof;
     if (known == null) {
       try {
         begin();
@@ -54,7 +58,7 @@ public final class SerialConnection extends AbstractInterruptibleChannel {
         end(true);
       }
       channel.setReadTimeout(answerTimeout);
-      peer = known;
+      proof = known;
     }
     return known;
   }
@@ -66,6 +70,11 @@ public final class SerialConnection extends AbstractInterruptibleChannel {
    *     be used further. It must be closed after any other exception
    */
   public byte[] ask(RequestKind kind, byte[] body) throws IOException {
+    return connect(Duration.ZERO).ask(this::exchange, kind, body);
+  }
+
+  /** Does the same as {@link #ask}, but proves no key. */
+  byte[] exchange(RequestKind kind, byte[] body) throws IOException {
     long call = ++calls;
     Greeting unused = peer(); // connects
     try {

@@ -3,10 +3,13 @@ package io.metastore.raft.transport;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Connection to another member for many requests at a time, whose answers come in any order. It is
  * made in the background; requests wait for it, and their timeouts do not end the attempt.
  *
- * <p>Thread-safe; nothing blocks. After a failure all requests fail, and the connection is of no
- * more use.
+ * <p>Thread-safe; only {@link #prove} blocks. After a failure all requests fail, and the connection
+ * is of no more use.
  */
 public final class SharedConnection implements AutoCloseable {
   /**
@@ -56,6 +59,8 @@ public final class SharedConnection implements AutoCloseable {
   private final ScopeTimer timer;
   private final AtomicReference<@Nullable IOException> ended = new AtomicReference<>();
   private final CompletableFuture<Void> whenEnded = new CompletableFuture<>();
+  // Set before the channel.
+  private volatile @Nullable CallerProof proof;
   private volatile @Nullable PeerChannel channel;
   private volatile boolean closedHere;
   private volatile long heardNanos = System.nanoTime();
@@ -107,7 +112,7 @@ public final class SharedConnection implements AutoCloseable {
       var unusedClose = whenEnded.thenRun(connected::close);
       scope.completeAtCancel(whenEnded);
       Duration greetingMax = silenceMax.plus(IncomingConnection.GREETING_MAX);
-      Greeting unused = Dialer.open(connected, address, own, silenceMax, greetingMax);
+      proof = Dialer.open(connected, address, own, silenceMax, greetingMax);
       heardNanos = System.nanoTime();
       channel = connected;
       if (ended.get() == null) {
@@ -116,7 +121,7 @@ public final class SharedConnection implements AutoCloseable {
         scope.forkPlatform("from " + address, () -> readLoop(connected));
         writer.run(
             request -> {
-              connected.write(request);
+              write(connected, request);
               queued.decrementAndGet();
             });
       }
@@ -226,7 +231,7 @@ public final class SharedConnection implements AutoCloseable {
       }
       PeerChannel open = channel;
       if (open != null && queued.get() == 0 && sentBytes - arrivedBytes.get() <= ROOM_BYTES) {
-        open.write(request);
+        write(open, request);
         return true;
       }
       queued.incrementAndGet();
@@ -242,6 +247,38 @@ public final class SharedConnection implements AutoCloseable {
     }
     end(failure);
     return true;
+  }
+
+  private void write(PeerChannel open, Frame request) throws IOException {
+    if (!Objects.requireNonNull(proof).isTrusted()) {
+      throw new IOException("the connection to " + address + " is older than the peer key");
+    }
+    open.write(request);
+  }
+
+  /** Proves the peer key if need be. Returns false if the open connection lacks a proof. Blocks. */
+  boolean prove(Duration timeout) {
+    CallerProof begun = proof;
+    if (begun == null || isEnded() || begun.outlastsClosing()) {
+      return true;
+    }
+    try {
+      boolean unused = begun.prove((kind, body) -> await(ask(kind, body, timeout)));
+      return begun.outlastsClosing();
+    } catch (IOException e) {
+      return isEnded();
+    }
+  }
+
+  private static byte[] await(CompletableFuture<byte[]> answer) throws IOException {
+    try {
+      return answer.get();
+    } catch (ExecutionException e) {
+      throw new IOException("no answer", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("this member stops");
+    }
   }
 
   /** Returns true if the connection has been made, and has not ended. */

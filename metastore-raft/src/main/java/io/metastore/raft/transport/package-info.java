@@ -13,6 +13,8 @@
  *   PeerRoutes           which of a member's URLs and IP addresses a connection takes
  *   PeerTls              certificates of this member, and whom it trusts
  *   TlsChoice            which ports have TLS, while a cluster switches to it
+ *   PeerKey              the key that members prove: CallerProof, CalleeProof
+ *   KeyFetch             how a member gets that key; KeyApplicant is the other end
  *   PeerTransport        the protocol below all these, with its PeerChannel and PeerPort
  *   BuiltInTransport     frames over TCP or Unix sockets: FrameChannel, FramePort, FrameSocket
  * </pre>

@@ -83,7 +83,7 @@ final class PeerTlsTest {
   private static byte[] send(RequestKind kind, LocalPeer client) throws IOException {
     PeerAddress address = PeerAddress.anyMemberAt("127.0.0.1:" + listener.address().getPort());
     try (PeerChannel channel = client.transport().channel(address, client)) {
-      Greeting unused = Dialer.open(channel, address, client, LONG, LONG);
+      CallerProof unused = Dialer.open(channel, address, client, LONG, LONG);
       channel.setReadTimeout(LONG);
       if (!kind.isAnswered()) {
         channel.write(Frame.request(kind, 1, new byte[0]));

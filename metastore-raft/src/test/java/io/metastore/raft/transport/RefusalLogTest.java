@@ -32,7 +32,10 @@ final class RefusalLogTest {
       Thread.ofVirtual().start(() -> accepted.complete(outcome(() -> greet(port, accepting))));
       PeerAddress address = PeerAddress.anyMemberAt("127.0.0.1:" + port.getLocalPort());
       String connected =
-          outcome(() -> Dialer.open(new FrameChannel(connecting), address, connecting, LONG, LONG));
+          outcome(
+              () ->
+                  Dialer.open(new FrameChannel(connecting), address, connecting, LONG, LONG)
+                      .peer());
       return accepted.join() + "; " + connected;
     }
   }

@@ -84,6 +84,11 @@ public final class MemberCommands {
         MemberTable.put(view, sole.toBuilder().setIsLearner(false).clearMetastoreReplica().build());
       }
       case VERSION -> StoredVersion.raise(view, command.getVersion());
+      case PEER_KEY -> PeerKeyTable.change(view, command.getPeerKey());
+      case KEY_HOLDER -> {
+        requireMember(view, command.getKeyHolder().getMember());
+        PeerKeyTable.put(view, command.getKeyHolder());
+      }
       case CHANGE_NOT_SET ->
           throw new IllegalStateException(
               "a change of the members that this release does not know");

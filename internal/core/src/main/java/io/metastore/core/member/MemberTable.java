@@ -22,6 +22,8 @@ import java.util.Optional;
  *   01 id   → nothing      a removed member: its id is never used again
  *   02      → a version    see {@link Downgrades}
  *   03      → a version    see {@link StoredVersion}
+ *   04      → a record     see {@link PeerKeyTable}
+ *   05 id   → a holder     the same
  * </pre>
  */
 public final class MemberTable {
@@ -84,6 +86,7 @@ public final class MemberTable {
   public static void remove(OverlayView view, long id) {
     view.delete(Keyspace.MEMBER, key(MEMBER, id));
     view.put(Keyspace.MEMBER, key(REMOVED, id), NOTHING);
+    PeerKeyTable.forget(view, id);
   }
 
   private static byte[] key(byte kind, long id) {

@@ -52,7 +52,20 @@ public enum ClusterVersion {
   V7(7, "0.8.0", 4, List.of()),
 
   /** Members prove a key of their cluster to each other. */
-  V8(8, "0.9.0", 4, List.of());
+  V8(
+      8,
+      "0.9.0",
+      4,
+      List.of(
+          "metastorepb.MemberCommand.peer_key",
+          "metastorepb.MemberCommand.key_holder",
+          "metastorepb.PeerKeyChange.expected",
+          "metastorepb.PeerKeyChange.next",
+          "metastorepb.PeerKeyRecord.fingerprint",
+          "metastorepb.PeerKeyRecord.required",
+          "metastorepb.KeyHolder.member",
+          "metastorepb.KeyHolder.fingerprint",
+          "metastorepb.KeyHolder.guards_clients"));
 
   /** The oldest version that this release supports. */
   public static final ClusterVersion OLDEST = V2;

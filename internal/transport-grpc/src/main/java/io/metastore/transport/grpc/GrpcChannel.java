@@ -154,7 +154,7 @@ final class GrpcChannel implements PeerChannel {
       case VOTE -> raft.requestVote(request);
       case ELECTION -> raft.startLeaderElection(request);
       // Small, and sent by threads that must not wait.
-      case READ_INDEX, TERM -> exchange(request);
+      case READ_INDEX, TERM, KEY -> exchange(request);
       case PROPOSAL, QUESTION -> {
         inbox.awaitRoom(calls().exchange()::isReady);
         exchange(request);

@@ -107,7 +107,7 @@ final class GrpcTransportTest {
               .toByteArray();
       case SNAPSHOT ->
           InstallSnapshotRequestProto.newBuilder().setServerRequest(header).build().toByteArray();
-      case READ_INDEX, TERM, PROPOSAL, QUESTION -> new byte[bytes];
+      case READ_INDEX, TERM, PROPOSAL, QUESTION, KEY -> new byte[bytes];
     };
   }
 
@@ -136,7 +136,7 @@ final class GrpcTransportTest {
                   .toByteArray();
           case SNAPSHOT ->
               InstallSnapshotReplyProto.newBuilder().setServerReply(header).build().toByteArray();
-          case READ_INDEX, TERM, PROPOSAL, QUESTION -> body;
+          case READ_INDEX, TERM, PROPOSAL, QUESTION, KEY -> body;
         });
   }
 
@@ -146,14 +146,18 @@ final class GrpcTransportTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = "COMMIT", mode = EnumSource.Mode.EXCLUDE)
+  @EnumSource(
+      names = {"COMMIT", "KEY"},
+      mode = EnumSource.Mode.EXCLUDE)
   void eachRequestReachesTheHandlerWithItsSender(RequestKind kind) throws IOException {
     assertAnswered(ends.connect(ends.grpc(CLIENT)), kind, request(kind));
     assertEquals(List.of(new Served(CLIENT, kind, ByteString.copyFrom(request(kind)))), served);
   }
 
   @ParameterizedTest
-  @EnumSource(names = "COMMIT", mode = EnumSource.Mode.EXCLUDE)
+  @EnumSource(
+      names = {"COMMIT", "KEY"},
+      mode = EnumSource.Mode.EXCLUDE)
   void aRefusalIsToldAndTheConnectionStays(RequestKind kind) throws IOException {
     SerialConnection connection = ends.connect(ends.grpc(CLIENT));
     // Later, which Ratis by itself would not tell for a heartbeat.
@@ -233,7 +237,7 @@ final class GrpcTransportTest {
           return link.isConnected(to);
         });
     proxy.holdNewConnections(true);
-    for (RequestKind kind : EnumSet.complementOf(EnumSet.of(RequestKind.COMMIT))) {
+    for (RequestKind kind : EnumSet.complementOf(EnumSet.of(RequestKind.COMMIT, RequestKind.KEY))) {
       assertArrayEquals(
           answer(CLIENT, kind, request(kind)).get(), link.ask(to, kind, request(kind), LONG).get());
     }
@@ -326,7 +330,7 @@ final class GrpcTransportTest {
   void noThreadAndNoTimerOutlivesTheTransport() throws Exception {
     int timers = TimeoutExecutor.getInstance().getTaskCount();
     SerialConnection connection = ends.connect(ends.grpc(CLIENT));
-    for (RequestKind kind : EnumSet.complementOf(EnumSet.of(RequestKind.COMMIT))) {
+    for (RequestKind kind : EnumSet.complementOf(EnumSet.of(RequestKind.COMMIT, RequestKind.KEY))) {
       assertAnswered(connection, kind, request(kind));
     }
     assertTrue(hasThreads());

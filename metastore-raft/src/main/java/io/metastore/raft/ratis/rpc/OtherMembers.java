@@ -1,6 +1,7 @@
 package io.metastore.raft.ratis.rpc;
 
 import io.metastore.raft.address.PeerLocator;
+import io.metastore.raft.ratis.peer.PeerSettings;
 import io.metastore.raft.ratis.peer.RatisIds;
 import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
@@ -39,6 +40,21 @@ record OtherMembers(PeerServer peers) {
   boolean isAnyMissed() {
     boolean called = !peers.connectedSince().isEmpty();
     return targets().stream().anyMatch(other -> !called || !peers.link().isConnected(other));
+  }
+
+  /**
+   * Returns true if this member knows no others, but a member of its cluster demands the peer key.
+   * That member sends no introduction, which would show that this directory is an older copy.
+   */
+  boolean isAloneByMistake() {
+    PeerSettings settings = peers.settings();
+    return settings
+        .own()
+        .key()
+        .demander()
+        .filter(other -> !settings.member().removals().isRemoved(other.member()))
+        .filter(other -> targets().isEmpty())
+        .isPresent();
   }
 
   PeerLocator.Members known() {

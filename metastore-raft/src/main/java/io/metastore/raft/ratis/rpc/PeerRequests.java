@@ -97,6 +97,7 @@ public final class PeerRequests {
         gate.requireSender(from, asker.member());
         yield peers.reads().next(peers.division(), asker).thenApply(ReadIndex::encoded);
       }
+      case KEY -> throw new IllegalStateException("the transport answers " + kind);
       case TERM -> done(number(peers.division().getInfo().getCurrentTerm()));
       case PROPOSAL -> peers.receivers().proposals().apply(body).thenApply(appended -> DONE);
       case QUESTION -> {

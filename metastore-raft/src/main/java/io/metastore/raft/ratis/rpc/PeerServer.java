@@ -326,6 +326,7 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
           && !settings.disks().log().isBlocked()
           && !connectivity.abstains()
           && requests.isEligible(division())
+          && !others.isAloneByMistake()
           && (settings.listen().isEmpty() || admission.forks().permitCandidacy());
     } catch (IOException stopping) {
       return false;

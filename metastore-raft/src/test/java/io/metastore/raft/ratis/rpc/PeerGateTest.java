@@ -29,7 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Each kind of request from senders that must not have an effect. */
 class PeerGateTest {
-  private static final Set<RequestKind> ALL = EnumSet.allOf(RequestKind.class);
+  // The transport answers requests of the kind KEY itself.
+  private static final Set<RequestKind> ALL = EnumSet.complementOf(EnumSet.of(RequestKind.KEY));
   private static final Set<RequestKind> OF_RATIS =
       EnumSet.range(RequestKind.APPEND, RequestKind.SNAPSHOT);
 
@@ -52,7 +53,7 @@ class PeerGateTest {
               .build()
               .toByteArray();
       case READ_INDEX -> new Confirmation(2, 5).encoded();
-      case PROPOSAL, TERM -> new byte[0];
+      case PROPOSAL, TERM, KEY -> new byte[0];
       case QUESTION -> PeerRequest.newBuilder().setLeaseRenew(1).build().toByteArray();
     };
   }

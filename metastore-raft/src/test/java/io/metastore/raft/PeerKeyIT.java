@@ -1,0 +1,379 @@
+package io.metastore.raft;
+
+import static io.metastore.raft.Nodes.TIMEOUT;
+import static io.metastore.raft.Nodes.get;
+import static io.metastore.raft.TestCluster.until;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.metastore.api.file.FileTrees;
+import io.metastore.core.auth.Identity;
+import io.metastore.core.member.PeerKeyTable;
+import io.metastore.core.message.AuthCommand;
+import io.metastore.core.message.AuthDisableRequest;
+import io.metastore.core.message.AuthUserChangePasswordRequest;
+import io.metastore.core.message.MemberAddRequest;
+import io.metastore.core.message.PeerNothing;
+import io.metastore.core.message.PeerRequest;
+import io.metastore.raft.options.ClusterEntry;
+import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.PeerAccess;
+import io.metastore.raft.options.PeerUrls;
+import io.metastore.raft.options.RootPassword;
+import io.metastore.raft.options.StartException;
+import io.metastore.raft.transport.Greeting;
+import io.metastore.raft.transport.LocalPeer;
+import io.metastore.raft.transport.PeerAddress;
+import io.metastore.raft.transport.PeerKey;
+import io.metastore.raft.transport.PeerListener;
+import io.metastore.raft.transport.RequestKind;
+import io.metastore.raft.transport.SerialConnection;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The key that members prove to each other while their clients need a credential. */
+final class PeerKeyIT {
+  private static final String SALT = "s".repeat(RootPassword.SALT_BYTES);
+  private static final List<String> NAMES = List.of("n1", "n2", "n3");
+
+  @TempDir private Path temp;
+
+  /** Stands in for bcrypt, which this module lacks. */
+  private record Password(Optional<String> own) implements RootPassword {
+    @Override
+    public Optional<byte[]> hash(String password, byte[] salt) {
+      return Optional.of(bytes(new String(salt, StandardCharsets.UTF_8) + password.hashCode()));
+    }
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static PeerKey key(Node node) {
+    return ((RaftNode) node).replication.ratis().localPeer().key();
+  }
+
+  /** Waits until each running member requires the key, and all know that it has the key. */
+  private static void awaitClosed(TestCluster cluster) throws Exception {
+    for (Node node : cluster.nodes()) {
+      until("a required key", () -> key(node).isRequired());
+      long id = node.consensus().memberId();
+      for (Node other : cluster.nodes()) {
+        until(
+            "a report of the key",
+            () ->
+                Nodes.views(other)
+                    .query(view -> PeerKeyTable.holder(view, id))
+                    .getFingerprint()
+                    .equals(key(node).fingerprint()));
+      }
+    }
+  }
+
+  private TestCluster closedCluster(int members) throws Exception {
+    TestCluster cluster = TestCluster.startForReplicas(temp, members);
+    Nodes.put(cluster.node("n1"), "secret", "1");
+    ClusterAuthIT.enable(cluster.node("n1"));
+    awaitClosed(cluster);
+    return cluster;
+  }
+
+  private static NodeOptions with(NodeOptions options, boolean guards, String... password) {
+    var security =
+        new PeerAccess(Optional.empty(), guards, new Password(Stream.of(password).findAny()));
+    return Nodes.with(options, options.member().withSecurity(security), options.maintenance());
+  }
+
+  private static NodeOptions rejoining(TestCluster cluster, String name) {
+    NodeOptions options = cluster.joining(name, Set.of("n1", "n2"));
+    return new NodeOptions(
+        options.member(),
+        options.engine(),
+        options.cluster().withEntry(ClusterEntry.JOIN),
+        options.tuning(),
+        options.maintenance(),
+        options.serverVersion(),
+        options.metrics());
+  }
+
+  private static void change(Node node, AuthCommand.Builder command) throws Exception {
+    var unused = get(node.auth().change(Identity.TRUSTED, command.build(), Message.class, TIMEOUT));
+  }
+
+  /** Sets root's password, and restarts the members with the means to check it. */
+  private static void setPassword(TestCluster cluster, List<String> names, String password)
+      throws Exception {
+    String hash = Base64.getEncoder().encodeToString(bytes(SALT + password.hashCode()));
+    change(
+        cluster.node("n1"),
+        AuthCommand.newBuilder()
+            .setUserChangePassword(
+                AuthUserChangePasswordRequest.newBuilder()
+                    .setName("root")
+                    .setHashedPassword(hash)));
+    names.forEach(cluster::stop);
+    for (String name : names) {
+      cluster.adopt(name, Node.start(with(rejoining(cluster, name), false)));
+    }
+    cluster.awaitReady();
+  }
+
+  private static void loseDisk(TestCluster cluster, String name) throws IOException {
+    cluster.stop(name);
+    FileTrees.delete(cluster.data(name));
+  }
+
+  private static void assertServes(Node node) throws Exception {
+    get(node.ready());
+    assertEquals(List.of("secret"), Nodes.keys(node));
+  }
+
+  private static void assertRefused(NodeOptions options, String reason) {
+    String message = assertThrows(StartException.class, () -> Node.start(options)).getMessage();
+    assertTrue(String.valueOf(message).contains(reason), message);
+  }
+
+  private static SerialConnection as(Node pretended, TestCluster cluster, String callee) {
+    var ids = new Greeting(pretended.consensus().clusterId(), pretended.consensus().memberId());
+    PeerAddress address = PeerAddress.anyMemberAt(PeerUrls.address(cluster.peerUrl(callee)));
+    return new SerialConnection(address, LocalPeer.unsecured(ids), TIMEOUT, TIMEOUT);
+  }
+
+  @Test
+  void aConnectionWithTheIdOfAMemberGetsNoAnswerOnceAuthenticationIsOn() throws Exception {
+    byte[] question =
+        PeerRequest.newBuilder()
+            .setSnapshotBegin(PeerNothing.getDefaultInstance())
+            .build()
+            .toByteArray();
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 3);
+        SerialConnection earlier = as(cluster.node("n2"), cluster, "n1")) {
+      assertEquals(Long.BYTES, earlier.ask(RequestKind.TERM, new byte[0]).length);
+      ClusterAuthIT.enable(cluster.node("n1"));
+      awaitClosed(cluster);
+      assertThrows(IOException.class, () -> earlier.ask(RequestKind.QUESTION, question));
+      for (RequestKind kind : List.of(RequestKind.QUESTION, RequestKind.TERM, RequestKind.VOTE)) {
+        try (SerialConnection later = as(cluster.node("n2"), cluster, "n1")) {
+          IOException refusal = assertThrows(IOException.class, () -> later.ask(kind, question));
+          assertTrue(
+              String.valueOf(refusal.getMessage()).contains("need a credential"),
+              refusal::toString);
+        }
+      }
+    }
+  }
+
+  @Test
+  void turningAuthenticationOnEndsNoConnectionAndNoTerm() throws Exception {
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 3)) {
+      cluster.awaitPublished();
+      RaftNode follower = (RaftNode) cluster.node(cluster.follower());
+      var peers = follower.replication.ratis().peers();
+      until("the calls of both others", () -> peers.connectedSince().size() == 2);
+      var connections = peers.connectedSince();
+      long term = follower.consensus().term();
+      ClusterAuthIT.enable(follower);
+      while (!cluster.nodes().stream().allMatch(node -> key(node).isRequired())) {
+        get(Nodes.putAsync(follower, "during", "1"));
+      }
+      get(Nodes.putAsync(follower, "after", "1"));
+      assertEquals(term, follower.consensus().term());
+      assertEquals(connections, peers.connectedSince());
+    }
+  }
+
+  @Test
+  @SuppressWarnings("try") // The port is only kept open.
+  void aProcessAtTheAddressOfAStoppedMemberIsSentNothing() throws Exception {
+    try (TestCluster cluster = closedCluster(3)) {
+      Node stopped = cluster.node("n3");
+      var ids = new Greeting(stopped.consensus().clusterId(), stopped.consensus().memberId());
+      cluster.stop("n3");
+      List<RequestKind> received = new CopyOnWriteArrayList<>();
+      LocalPeer stranger = LocalPeer.unsecured(ids);
+      var socket =
+          new InetSocketAddress(InetAddress.getLoopbackAddress(), cluster.listenPort("n3"));
+      try (PeerListener port =
+          PeerListener.open(
+              "stranger",
+              List.of(socket),
+              stranger,
+              (from, kind, body) -> {
+                received.add(kind);
+                throw new IOException("a stranger");
+              })) {
+        until(
+            "a call of a member",
+            () -> stranger.key().demander().isPresent() || !received.isEmpty());
+        Nodes.put(cluster.node("n1"), "later", "1");
+      }
+      assertEquals(List.of(), received);
+    }
+  }
+
+  @Test
+  void aLostDiskAndAReplicaNeedThePresentPasswordOfRoot() throws Exception {
+    try (TestCluster cluster = closedCluster(3)) {
+      setPassword(cluster, NAMES, "new");
+      loseDisk(cluster, "n3");
+      cluster.leader();
+      assertRefused(rejoining(cluster, "n3"), "need a credential");
+      assertRefused(with(rejoining(cluster, "n3"), true, "old"), "present password of root");
+      assertRefused(cluster.replica("r1"), "need a credential");
+      assertServes(cluster.adopt("n3", Node.start(with(rejoining(cluster, "n3"), true, "new"))));
+      assertServes(cluster.adopt("r1", Node.start(with(cluster.replica("r1"), true, "new"))));
+      awaitClosed(cluster);
+    }
+  }
+
+  @Test
+  void theHashOfThePasswordIsNoCredential() throws Exception {
+    try (TestCluster cluster = closedCluster(3)) {
+      setPassword(cluster, NAMES, "new");
+      loseDisk(cluster, "n3");
+      cluster.leader();
+      RootPassword fromBackup =
+          new RootPassword() {
+            @Override
+            public Optional<String> own() {
+              return Optional.of("unknown");
+            }
+
+            @Override
+            public Optional<byte[]> hash(String password, byte[] salt) {
+              return Optional.of(bytes(SALT + "new".hashCode()));
+            }
+          };
+      NodeOptions options = rejoining(cluster, "n3");
+      var member =
+          options.member().withSecurity(new PeerAccess(Optional.empty(), true, fromBackup));
+      assertRefused(Nodes.with(options, member, options.maintenance()), "present password of root");
+    }
+  }
+
+  @Test
+  void aLostDiskOfTwoMembersReturnsWithoutALeader() throws Exception {
+    try (TestCluster cluster = closedCluster(2)) {
+      setPassword(cluster, List.of("n1", "n2"), "pw");
+      loseDisk(cluster, "n2");
+      until("no leader", () -> !cluster.node("n1").consensus().hasLeader());
+      assertServes(
+          cluster.adopt("n2", Node.start(with(cluster.joining("n2", Set.of("n1")), true, "pw"))));
+    }
+  }
+
+  @Test
+  void anAddedMemberIsAdmittedOnce() throws Exception {
+    try (TestCluster cluster = closedCluster(1)) {
+      var add = MemberAddRequest.newBuilder().addPeerURLs(cluster.reserve("n2").toString());
+      var unused =
+          get(cluster.node("n1").cluster().memberAdd(add.setIsLearner(true).build(), TIMEOUT));
+      assertServes(cluster.join("n2"));
+      awaitClosed(cluster);
+      cluster.stop("n2");
+      assertServes(cluster.join("n2"));
+      loseDisk(cluster, "n2");
+      assertRefused(rejoining(cluster, "n2"), "`member add`, after `member remove`");
+    }
+  }
+
+  @Test
+  void aMemberThatHasMissedTheKeyCompletesAQuorum() throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
+      cluster.awaitPublished();
+      Nodes.put(cluster.node("n1"), "secret", "1");
+      cluster.stop("n3");
+      cluster.leader();
+      ClusterAuthIT.enable(cluster.node("n1"));
+      awaitClosed(cluster);
+      cluster.stop("n1");
+      cluster.stop("n2");
+      cluster.start("n2");
+      assertServes(cluster.start("n3"));
+      awaitClosed(cluster);
+    }
+  }
+
+  @Test
+  void anEmptyFirstFounderBeginsNoSecondCluster() throws Exception {
+    try (TestCluster cluster = closedCluster(1)) {
+      var add = MemberAddRequest.newBuilder().addPeerURLs(cluster.reserve("n2").toString());
+      var unused = get(cluster.node("n1").cluster().memberAdd(add.build(), TIMEOUT));
+      assertServes(cluster.join("n2"));
+      awaitClosed(cluster);
+      loseDisk(cluster, "n1");
+      Node empty = cluster.startAsFounderOf("n1", Set.of("n1"));
+      until("a call of the other member", () -> key(empty).demander().isPresent());
+      assertFalse(empty.awaitReady(Duration.ofSeconds(3)));
+    }
+  }
+
+  @Test
+  void aDemandForClientCertificatesClosesAllMembers() throws Exception {
+    try (TestCluster cluster = TestCluster.startForReplicas(temp, 2)) {
+      cluster.stop("n2");
+      cluster.adopt("n2", Node.start(with(rejoining(cluster, "n2"), true)));
+      awaitClosed(cluster);
+      assertRefused(cluster.replica("r1"), "need a credential");
+    }
+  }
+
+  @Test
+  void withAuthenticationOffAgainAnyNodeMayJoin() throws Exception {
+    try (TestCluster cluster = closedCluster(1)) {
+      change(
+          cluster.node("n1"),
+          AuthCommand.newBuilder().setDisable(AuthDisableRequest.getDefaultInstance()));
+      assertServes(cluster.startReplica("r1"));
+    }
+  }
+
+  @Test
+  void theOnlyVoterReplacesALostKeyAndStaysClosed() throws Exception {
+    try (TestCluster cluster = closedCluster(1)) {
+      ByteString first = key(cluster.node("n1")).fingerprint();
+      cluster.stop("n1");
+      Files.delete(cluster.data("n1").resolve("peer-key"));
+      assertTrue(key(cluster.start("n1")).isClosed());
+      awaitClosed(cluster);
+      assertFalse(first.equals(key(cluster.node("n1")).fingerprint()));
+    }
+  }
+
+  @Test
+  void neitherTheLogNorTheStoreHasTheKey() throws Exception {
+    try (TestCluster cluster = closedCluster(1)) {
+      PeerKey key = key(cluster.node("n1"));
+      String secret =
+          key.held().orElseThrow().secret().bytes().toString(StandardCharsets.ISO_8859_1);
+      String fingerprint = key.fingerprint().toString(StandardCharsets.ISO_8859_1);
+      cluster.stop("n1");
+      StringBuilder all = new StringBuilder();
+      try (Stream<Path> files = Files.walk(cluster.data("n1"))) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          all.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+        }
+      }
+      assertTrue(all.indexOf(fingerprint) >= 0);
+      assertEquals(-1, all.indexOf(secret));
+    }
+  }
+}

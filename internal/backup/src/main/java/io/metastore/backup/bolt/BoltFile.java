@@ -119,6 +119,11 @@ public final class BoltFile implements Closeable {
     return buckets.keySet();
   }
 
+  /** Returns true if the file has a bucket, which may be empty. */
+  public boolean has(String bucket) {
+    return buckets.containsKey(bucket);
+  }
+
   /**
    * Passes all entries of a bucket to a visitor, in their order; none if there is no such bucket.
    */

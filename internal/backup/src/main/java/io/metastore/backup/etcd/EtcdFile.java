@@ -77,6 +77,13 @@ public final class EtcdFile implements BackupSource, Closeable {
               + " is truncated, or is not a snapshot: it ends without a hash at byte "
               + hash.fileBytes());
     }
+    BoltFile database = BoltFile.open(channel, path, hash.fileBytes());
+    if (!database.has(EtcdSchema.KEYS) && !hash.isPresent()) {
+      throw new BackupException(
+          path
+              + " is not a snapshot, but a bbolt database that ends without etcd's keys at byte "
+              + hash.fileBytes());
+    }
     if (!hash.isPresent() && hashRequired) {
       throw new BackupException(
           path
@@ -86,7 +93,7 @@ public final class EtcdFile implements BackupSource, Closeable {
               + ". Restore such a copy with --skip-hash-check. It is safer to restore etcd's"
               + " whole data directory");
     }
-    EtcdFile file = new EtcdFile(BoltFile.open(channel, path, hash.fileBytes()), path);
+    EtcdFile file = new EtcdFile(database, path);
     if (!hash.isRight()) {
       // The hash says only that something is wrong. A look at everything may find the place.
       file.copyTo(BackupSink.NOWHERE);

@@ -14,6 +14,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,6 +23,9 @@ import java.util.function.LongSupplier;
 
 /** Snapshot that is open for reading, from a file or from a stream. Belongs to one thread. */
 public final class SnapshotFile implements Closeable {
+  /** Number of first bytes that tell both formats. */
+  private static final int RECOGNIZED_BYTES = 20;
+
   private final SnapshotFormat format;
   private final BackupSource contents;
   private final LongSupplier bytes;
@@ -104,12 +108,7 @@ public final class SnapshotFile implements Closeable {
     in.mark(Packers.START_BYTES);
     byte[] start = in.readNBytes(Packers.START_BYTES);
     in.reset();
-    SnapshotFormat format = formatOf(name, start);
-    if (format == SnapshotFormat.ETCD && !BoltFile.isOne(start)) {
-      throw new BackupException(
-          name + " is truncated, or is not a snapshot; if it is encrypted, decrypt it first");
-    }
-    return format;
+    return formatOf(name, start);
   }
 
   private static SnapshotFormat formatOf(String name, byte[] start) throws BackupException {
@@ -119,11 +118,26 @@ public final class SnapshotFile implements Closeable {
     if (BackupFile.isOne(start)) {
       return SnapshotFormat.METASTORE;
     }
+    if (BoltFile.isOne(start)) {
+      return SnapshotFormat.ETCD;
+    }
     Optional<String> packer = Packers.of(start);
     if (packer.isPresent()) {
       throw new BackupException(name + " is packed with " + packer.get() + ": unpack it first");
     }
-    return SnapshotFormat.ETCD;
+    String text = new String(start, StandardCharsets.ISO_8859_1);
+    if (text.startsWith("SQLite format 3")) {
+      throw new BackupException(
+          name
+              + " is a database of SQLite, and is not a snapshot. If it is from k3s, let k3s move"
+              + " its data into etcd with --cluster-init, and save a snapshot of that etcd");
+    }
+    throw new BackupException(
+        name
+            + (start.length < RECOGNIZED_BYTES
+                ? " is truncated, or is not a snapshot"
+                : " is not a snapshot of MetaStore or etcd, or its beginning is damaged. If it is"
+                    + " encrypted, decrypt it first. For exported keys, use `metastore import`"));
   }
 
   /** Returns the format, which the first bytes have shown. */

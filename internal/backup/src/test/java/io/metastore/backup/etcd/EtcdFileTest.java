@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.BackupSink;
+import io.metastore.backup.bolt.BoltFileBuilder;
+import io.metastore.backup.bolt.BoltFilePages;
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.AuthSwitch;
@@ -20,6 +22,7 @@ import io.metastore.core.message.Role;
 import io.metastore.core.message.User;
 import io.metastore.testkit.storage.Seed;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,6 +65,20 @@ final class EtcdFileTest {
   @BeforeEach
   void nameFile() {
     path = folder.resolve("snapshot.db");
+  }
+
+  @Test
+  void theDatabaseOfAnotherProgramIsNoSnapshot() throws IOException {
+    try (BoltFileBuilder builder = new BoltFileBuilder(List.of("logs"), folder, 100_000);
+        OutputStream out = Files.newOutputStream(path)) {
+      BoltFilePages pages = builder.open((key, reference) -> reference);
+      for (byte[] page = pages.next(); page != null; page = pages.next()) {
+        out.write(page);
+      }
+    }
+    String refusal =
+        assertThrows(BackupException.class, () -> EtcdFile.open(path, true)).getMessage();
+    assertTrue(refusal.contains("not a snapshot") && !refusal.contains("--skip"), refusal);
   }
 
   /** Everything that a source passes on. */

@@ -123,11 +123,16 @@ final class BackupScriptsIT {
     try (TestClient third = TestClient.of(members.getLast())) {
       var unused = Await.answer("a new leader", () -> third.value("after"));
     }
+    Path ofLostCluster = Files.move(backup, backup.resolveSibling("20000101T000000Z.snapshot"));
+    String endpoint = "http://" + members.getLast().endpoint();
     // As if the clock had been ahead.
-    backup = Files.move(backup, backup.resolveSibling("29990101T000000Z.snapshot"));
-    script("save.sh", Map.of("ENDPOINT", "http://" + members.getLast().endpoint(), "KEEP", "1"));
-    assertEquals(1, files(temp.resolve("backups")).size());
-    assertFalse(Files.exists(backup), "the older one was not removed");
+    Path older = backup.resolveSibling("29990101T000000Z.snapshot");
+    Command.inThisJvm("snapshot", "save", older.toString(), "--endpoints=" + endpoint);
+    assertTrue(Files.exists(older));
+    script("save.sh", Map.of("ENDPOINT", endpoint, "KEEP", "1"));
+    assertEquals(2, files(temp.resolve("backups")).size());
+    assertFalse(Files.exists(older), "the older one was not removed");
+    assertTrue(Files.exists(ofLostCluster), "that of another history was removed");
     assertDrillSucceeds();
   }
 

@@ -1,6 +1,7 @@
 package io.metastore.tools;
 
 import io.metastore.backup.snapshot.SnapshotFile;
+import io.metastore.backup.snapshot.SnapshotFormat;
 import io.metastore.backup.snapshot.SnapshotStatus;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.protocol.text.JsonText;
@@ -19,6 +20,7 @@ public final class SnapshotFigures {
     BackupHeader header = file.contents().header();
     Map<String, Object> figures =
         of(
+            file,
             new SnapshotStatus(
                 file.format(),
                 "",
@@ -33,10 +35,15 @@ public final class SnapshotFigures {
   }
 
   /** Returns all figures by their names. */
-  public static Map<String, Object> of(SnapshotStatus status) {
+  public static Map<String, Object> of(SnapshotFile file, SnapshotStatus status) {
     Map<String, Object> figures = new LinkedHashMap<>();
     figures.put("format", status.format().name().toLowerCase(Locale.ROOT));
     figures.put("hash", status.hash());
+    if (status.format() == SnapshotFormat.METASTORE) {
+      // A cluster that begins empty again with the same settings differs only in the second id.
+      BackupHeader header = file.contents().header();
+      figures.put("history", "%x-%x".formatted(header.getClusterId(), header.getDescent().getId()));
+    }
     figures.put("revision", status.revisions().newest());
     figures.put("compactedRevision", status.revisions().compacted());
     figures.put("totalKey", status.keys());

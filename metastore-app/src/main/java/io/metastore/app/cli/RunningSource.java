@@ -43,7 +43,7 @@ record RunningSource(RemoteSnapshot snapshot, Optional<String> doubt) {
     }
     throw new IOException(
         String.join("; ", doubts)
-            + ". To save a member without a quorum, name only that member in --endpoints");
+            + ". To save a member without a quorum, name only that member in --endpoints, and add --allow-stale");
   }
 
   /** Refuses the empty store of a member that may be behind. */

@@ -105,10 +105,13 @@ final class SnapshotSaveCommand implements Callable<Integer> {
   private boolean overwrite;
 
   @Option(
-      names = "--require-current",
+      names = "--allow-stale",
       description =
-          "Fail unless a majority confirms that the member has all acknowledged writes. Without"
-              + " this, such a member is saved with a warning, unless its store is empty.")
+          "Save the member even if no majority confirms that it has all acknowledged writes, unless"
+              + " its store is empty.")
+  private boolean allowStale;
+
+  @Option(names = "--require-current", description = "The default: fail without that confirmation.")
   private boolean requireCurrent;
 
   @Option(names = "--json", description = "Print the figures of the snapshot as a JSON object.")
@@ -124,6 +127,10 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     if (requireCurrent && !dataDirectory.isEmpty()) {
       throw new ParameterException(
           spec.commandLine(), "--require-current needs a running member, not --data-dir");
+    }
+    if (requireCurrent && allowStale) {
+      throw new ParameterException(
+          spec.commandLine(), "--require-current and --allow-stale exclude each other");
     }
     if (salvage && dataDirectory.isEmpty()) {
       throw new ParameterException(
@@ -188,8 +195,10 @@ final class SnapshotSaveCommand implements Callable<Integer> {
   private RunningSource running() throws IOException {
     ConnectOptions cluster = member.resolveUnlessNamed(streams).connection(streams);
     RunningSource source = RunningSource.choose(cluster, format == SnapshotFormat.METASTORE, err());
-    if (source.doubt().isPresent() && requireCurrent) {
-      throw new IOException(source.doubt().get());
+    if (source.doubt().isPresent() && !allowStale) {
+      throw new IOException(
+          source.doubt().get()
+              + ". If it runs without a quorum, add --allow-stale to save it anyway");
     }
     return source;
   }
@@ -303,7 +312,8 @@ final class SnapshotSaveCommand implements Callable<Integer> {
       backup.verify();
       return SnapshotFigures.ofHeader(snapshot);
     }
-    return SnapshotFigures.of(LoadedStore.status(snapshot, StorageEngines::ofDistribution));
+    return SnapshotFigures.of(
+        snapshot, LoadedStore.status(snapshot, StorageEngines::ofDistribution));
   }
 
   /** Checks the file and gives it its name, in the requested format. */

@@ -64,9 +64,9 @@ final class SnapshotStatusCommand implements Callable<Integer> {
             : SnapshotFile.open(Path.of(file), false)) {
       SnapshotStatus status = LoadedStore.status(snapshot, StorageEngines::ofDistribution);
       if (json) {
-        SnapshotFigures.printJson(SnapshotFigures.of(status), out);
+        SnapshotFigures.printJson(SnapshotFigures.of(snapshot, status), out);
       } else {
-        SnapshotFigures.printTable(SnapshotFigures.of(status), out);
+        SnapshotFigures.printTable(SnapshotFigures.of(snapshot, status), out);
       }
     }
     return 0;

@@ -12,7 +12,7 @@ drill=$(mktemp -d)
 member=
 trap '[ -z "$member" ] || kill "$member" && wait "$member" || true; rm -rf "$drill"' EXIT
 
-metastore snapshot restore "$newest" --data-dir="$drill/data" --initial-advertise-peer-urls="$peer"
+metastore snapshot restore "$newest" --keep-revision --data-dir="$drill/data" --initial-advertise-peer-urls="$peer"
 # This needs no password. It comes before the start, because a running member lets leases expire.
 metastore snapshot save --data-dir="$drill/data" "$drill/copy" > /dev/null
 metastore serve --data-dir="$drill/data" --listen-client-urls="$client" --listen-peer-urls="$peer" \

@@ -15,7 +15,7 @@
 #          - name: restore
 #            image: registry.example.com/metastore:VERSION
 #            args: [snapshot, restore, "s3://your-bucket/shop?region=eu-west-1", "--until=2026-12-22T17:29:59Z",
-#                   --data-dir=/data/metastore, --bump-revision=1000000000, --mark-compacted]
+#                   --data-dir=/data/metastore]
 #            envFrom: [{secretRef: {name: shop-bucket}}]
 #            securityContext: {runAsUser: 1000}
 #            volumeMounts: [{name: data, mountPath: /data}]

@@ -216,7 +216,7 @@ restore_backup() {
   local count MEMBERS=1
   stop KILL
   rm -rf "$data"
-  timed restore "${program[@]}" snapshot restore "$backup" --name m1 --data-dir "$data/m1" \
+  timed restore "${program[@]}" snapshot restore "$backup" --keep-revision --name m1 --data-dir "$data/m1" \
     --initial-cluster "m1=$(peer_url 1)" --initial-advertise-peer-urls "$(peer_url 1)" >&2
   launch_with_limit 1
   await_member rocksdb 1

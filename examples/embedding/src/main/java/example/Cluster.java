@@ -45,7 +45,7 @@ public final class Cluster {
     }
 
     EmbeddedSetup copy = Metastore.embedded(folder.resolve("copy")).keepingAllHistory();
-    copy.restoreSnapshot(snapshot, 0);
+    copy.restoreSnapshot(snapshot);
     try (Metastore restored = copy.open()) {
       System.out.println("users " + restored.admin().access().users());
       restored

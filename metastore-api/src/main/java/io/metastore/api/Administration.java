@@ -7,6 +7,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
 
@@ -166,20 +167,26 @@ public interface Administration {
    * with the same file, and then open the members with the same options. A server can start on the
    * directory too. Needs the module {@code metastore-raft} and the storage engine.
    *
+   * <p>The revision jumps over all revisions that were given out before. Those after the snapshot
+   * count as compacted. So fencing tokens keep growing, and clients that have seen lost writes read
+   * their keys again.
+   *
    * @throws IllegalArgumentException if the options have no directory, or are those of a member
    *     that only joins
    * @throws RefusedException if the file is missing or damaged, or the directory has data; nothing
    *     is changed then
    */
   static void restoreSnapshot(Path file, OpenOptions member) {
-    restoreSnapshot(file, member, 0);
+    Objects.requireNonNull(file, "file");
+    Objects.requireNonNull(member, "member");
+    Providers.restore(file, member, OptionalLong.empty());
   }
 
   /**
-   * Restores a snapshot at a later revision, and compacts all history. So clients that have seen
-   * later revisions than the snapshot has read their keys again, and fencing tokens keep growing.
+   * Restores a snapshot at a revision of your choice, for a copy or a move. Two such restores of
+   * one snapshot give out the same revisions.
    *
-   * @param revisionBump more revisions than were written after the snapshot; 0 to keep the revision
+   * @param revisionBump added to the revision, which compacts the history; 0 to keep the revision
    *     and the history
    * @see #restoreSnapshot(Path, OpenOptions)
    */
@@ -189,6 +196,6 @@ public interface Administration {
     if (revisionBump < 0 || revisionBump > Long.MAX_VALUE / 2) {
       throw new IllegalArgumentException("revisionBump must be from 0 to 2^62: " + revisionBump);
     }
-    Providers.restore(file, member, revisionBump);
+    Providers.restore(file, member, OptionalLong.of(revisionBump));
   }
 }

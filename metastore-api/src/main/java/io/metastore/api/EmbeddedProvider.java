@@ -3,6 +3,7 @@ package io.metastore.api;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 
 /**
  * Service that opens stores in this JVM, found by {@link java.util.ServiceLoader}. Programs use
@@ -34,9 +35,9 @@ public interface EmbeddedProvider {
 
   /**
    * Restores a snapshot, as described for {@link Administration#restoreSnapshot(Path, OpenOptions,
-   * long)}. The default refuses.
+   * long)}, or without a bump as for the method without one. The default refuses.
    */
-  default void restore(Path file, OpenOptions member, long revisionBump) {
+  default void restore(Path file, OpenOptions member, OptionalLong revisionBump) {
     throw new RefusedException(
         ErrorCode.NOT_CAPABLE, getClass().getName() + " does not restore snapshots");
   }

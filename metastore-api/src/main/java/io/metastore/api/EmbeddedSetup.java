@@ -307,24 +307,29 @@ public final class EmbeddedSetup {
   /**
    * Fills the empty directory from a snapshot, so that {@link #open} begins with its data. Call it
    * for each founder of a new cluster, with the same arguments. After {@link #inCluster}, one
-   * instance is enough if it starts first.
+   * instance is enough if it starts first. The revision jumps over all earlier ones, so fencing
+   * tokens keep growing, and clients that have seen lost writes read their keys again.
    *
    * @param file a snapshot, or the directory of an {@linkplain #backingUpTo archive}, whose newest
    *     data are restored
-   * @param revisionBump more revisions than were written after the snapshot, so that clients read
-   *     their keys again and fencing tokens keep growing; 0 keeps the revision and the history
    * @throws IllegalArgumentException if the store has no directory, or is no founder
    * @throws RefusedException if the file is missing or damaged, or the directory has data; nothing
    *     is changed then
    */
+  public void restoreSnapshot(Path file) {
+    Administration.restoreSnapshot(file, founder());
+  }
+
+  /** Restores a snapshot for a copy or a move. A bump of 0 keeps the revision and the history. */
   public void restoreSnapshot(Path file, long revisionBump) {
+    Administration.restoreSnapshot(file, founder(), revisionBump);
+  }
+
+  private OpenOptions founder() {
     values.requireComplete();
     // An instance begins with the directory of a single store, which gets a cluster id of its own.
-    Member founder =
-        values.cluster == null
-            ? member()
-            : Member.alone().withPeerTransport(member().peerTransport());
-    Administration.restoreSnapshot(file, options().asMember(founder), revisionBump);
+    Member alone = Member.alone().withPeerTransport(member().peerTransport());
+    return options().asMember(values.cluster == null ? member() : alone);
   }
 
   /** Returns those options that the record has. */

@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes a member in a data directory that {@code etcdutl snapshot restore} has filled. All members
  * of such a cluster have the same data, which is not so after etcd has run. A start that is killed
- * leaves an unfinished restore, which the next start repeats. Stateless.
+ * leaves an unfinished restore, which the next start repeats. The snapshot may lack writes, so the
+ * revision jumps as in every restore. Stateless.
  */
 final class EtcdTakeover {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdTakeover.class);
@@ -85,7 +86,7 @@ final class EtcdTakeover {
           .addKeyValue("members", new TreeMap<>(restore.cluster().initialCluster()))
           .log("taking over a restored snapshot of etcd");
       TakeoverMark.write(directory);
-      var unused = restore.run(etcd.contents(), 0);
+      var unused = restore.run(etcd.contents(), MemberRestore.JUMP);
     }
     return true;
   }

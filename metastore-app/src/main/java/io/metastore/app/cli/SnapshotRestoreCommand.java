@@ -93,12 +93,19 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
   private @Nullable String point;
 
   @Option(
+      names = "--keep-revision",
+      description =
+          "Go on from the snapshot's revision, for a copy or a move that loses no write. Default: the"
+              + " revision jumps over all that were given out before, except for etcd's data directory.")
+  private boolean keepRevision;
+
+  @Option(
       names = "--bump-revision",
       paramLabel = "<count>",
       description =
-          "Number by which the revision is increased, more than were written after the snapshot, so"
-              + " that no client sees a revision twice. Needs --mark-compacted.")
-  private long bump;
+          "Add this number to the snapshot's revision, instead of the jump. It must be more than"
+              + " were ever given out after the snapshot. Needs --mark-compacted.")
+  private long bumpRevision;
 
   @Option(
       names = "--mark-compacted",
@@ -143,11 +150,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws ConfigException, StartException, IOException {
-    if (bump < 0 || (bump > 0) != markCompacted) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "--bump-revision must be above 0, and must be given together with --mark-compacted");
-    }
+    long bump = bump();
     RestorePoint until = point == null ? RestorePoint.NEWEST : ArchivePoint.parse(spec, point);
     Optional<Location> remote = ArchivePoint.remote(spec, source);
     Path file = Path.of(remote.isEmpty() ? source : "");
@@ -190,6 +193,9 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
           print(restore, restore.run(snapshot.contents(), bump));
         }
       }
+      if (bump == MemberRestore.JUMP && !ofEtcd) {
+        out.println("New writes get revisions above all that were given out before.");
+      }
       outcome = AuditLine.Outcome.OK;
       return 0;
     } catch (StartException e) {
@@ -205,6 +211,19 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
       audit.add(auditLine(outcome, read));
       audit.close();
     }
+  }
+
+  private long bump() {
+    if (bumpRevision < 0 || (bumpRevision > 0) != markCompacted) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--bump-revision must be above 0, and must be given together with --mark-compacted");
+    }
+    if (keepRevision && markCompacted) {
+      throw new ParameterException(
+          spec.commandLine(), "--keep-revision and --bump-revision exclude each other");
+    }
+    return keepRevision || markCompacted ? bumpRevision : MemberRestore.JUMP;
   }
 
   private MemberRestore restoreOf(ServerConfig config) throws StartException {
@@ -243,7 +262,8 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
   private void takeOver(MemberRestore restore, Path file) throws IOException, StartException {
     try (EtcdDirectory etcd =
         etcdWal == null ? EtcdDirectory.open(file) : EtcdDirectory.open(file, etcdWal)) {
-      print(restore, restore.run(etcd.contents(), bump));
+      // The directory of a stopped etcd is moved, and lacks no write.
+      print(restore, restore.run(etcd.contents(), bumpRevision));
       int members = etcd.members();
       if (members > 1) {
         out.println(

@@ -223,7 +223,12 @@ final class SnapshotCommandTest {
   void bothFormatsAreRestored(SnapshotFormat format) throws Exception {
     Path data = temp.resolve("data");
     Object[] restore = {
-      "snapshot", "restore", snapshot(format), "--data-dir=" + data, "--storage=memory"
+      "snapshot",
+      "restore",
+      snapshot(format),
+      "--data-dir=" + data,
+      "--storage=memory",
+      "--keep-revision"
     };
     assertEquals(0, run(restore), this::err);
     assertEquals("Member default restored in " + data + ": revision 6, 2 keys\n", out());
@@ -250,6 +255,40 @@ final class SnapshotCommandTest {
     assertRefused(DATA, damaged.toString(), restore);
   }
 
+  @ParameterizedTest
+  @CsvSource({"SQLite format 3, 8192, SQLite", "other, 8192, not a snapshot", "other, 8001, not a"})
+  void anotherKindOfFileIsNotCalledTruncated(String start, int bytes, String reason)
+      throws Exception {
+    Path file = temp.resolve("state.db");
+    Files.write(file, Arrays.copyOf(start.getBytes(StandardCharsets.UTF_8), bytes));
+    assertRefused(DATA, reason, "snapshot", "restore", file, "--data-dir=" + temp.resolve("data"));
+    assertTrue(!err().contains("truncated") && !err().contains("--skip-hash-check"), err());
+  }
+
+  @Test
+  void aRestoreGivesOutNoOldRevision() throws Exception {
+    String data = "--data-dir=" + temp.resolve("data");
+    Path file = snapshot(SnapshotFormat.METASTORE);
+    assertRefused(
+        USAGE,
+        "--keep-revision",
+        "snapshot",
+        "restore",
+        file,
+        "--keep-revision",
+        "--bump-revision=1",
+        "--mark-compacted");
+    assertEquals(0, run("snapshot", "restore", file, data, "--storage=memory"), this::err);
+    assertEquals(0, run("snapshot", "save", temp.resolve("saved"), data), this::err);
+    assertEquals(0, run("snapshot", "save", temp.resolve("db"), data, "--format=etcd"), this::err);
+    try (SnapshotFile ofEtcd = SnapshotFile.open(temp.resolve("db"), true)) {
+      assertTrue(ofEtcd.contents().header().getCompactedRevision() > 1_000_000_000, this::out);
+    }
+    try (SnapshotFile saved = SnapshotFile.open(temp.resolve("saved"), true)) {
+      assertTrue(saved.contents().header().getRevision() > 1_000_000_000, this::out);
+    }
+  }
+
   @Test
   void whatIsMissingIsNamed() throws Exception {
     Path missing = temp.resolve("missing");
@@ -263,7 +302,7 @@ final class SnapshotCommandTest {
     int port = FreePorts.next();
     assertRefused(
         FAILED,
-        "http://127.0.0.1:" + port + " sent no complete snapshot",
+        "http://127.0.0.1:" + port + " is not known to be current",
         "snapshot",
         "save",
         missing,
@@ -434,8 +473,9 @@ final class SnapshotCommandTest {
   @ParameterizedTest
   @CsvSource({
     "1, true, --require-current, 0, ''",
-    "1, false, --json, 1, its store is empty",
-    "5, false, --json, 0, may lack the newest writes",
+    "1, false, --allow-stale, 1, its store is empty",
+    "5, false, --allow-stale, 0, may lack the newest writes",
+    "5, false, --overwrite, 1, add --allow-stale",
     "5, false, --require-current, 1, no leader"
   })
   void aMemberThatIsNotCurrentIsNotSavedSilently(

@@ -154,7 +154,7 @@ final class SnapshotPipeTest {
     assertEquals(
         "standard input is intact: revision 3\n", run(0, whole, "snapshot verify -").output());
     String restored = run(0, whole, "snapshot restore - --data-dir=" + temp + "/data").output();
-    assertTrue(restored.endsWith("revision 3, 2 keys\n"), restored);
+    assertTrue(restored.contains("revision 3, 2 keys\n"), restored);
     assertTrue(header(temp.resolve("data")).getAuth().getEnabled());
   }
 

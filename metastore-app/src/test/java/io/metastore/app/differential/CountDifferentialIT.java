@@ -84,6 +84,7 @@ final class CountDifferentialIT {
       SnapshotIT.metastore(
           "snapshot",
           "restore",
+          "--keep-revision",
           snapshot,
           "--storage=memory",
           "--data-dir=" + restored.resolve("data"));

@@ -180,6 +180,7 @@ final class SnapshotIT {
         "snapshot",
         "restore",
         snapshot,
+        "--keep-revision",
         "--storage=memory",
         "--data-dir=" + OurNode.dataDirectory(restored));
     try (OurNode node = OurNode.start(restored, "memory");

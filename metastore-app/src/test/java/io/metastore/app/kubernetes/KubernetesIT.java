@@ -17,8 +17,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -268,21 +266,12 @@ final class KubernetesIT {
     }
   }
 
-  /** Returns the flags of a restore that the manual advises for Kubernetes. */
-  private static List<String> advisedFlags() throws IOException {
-    String manual = Files.readString(Programs.CHECKOUT.resolve("docs/backup.md"));
-    Matcher advice = Pattern.compile("Kubernetes[^.`]*`(--bump-revision[^`]*)`").matcher(manual);
-    assertTrue(advice.find(), "docs/backup.md has no advice for Kubernetes");
-    return List.of(advice.group(1).split("\\s+"));
-  }
-
   private static void restore(Path backup) throws Exception {
     cluster.members().forEach(cluster::kill);
     for (Member member : cluster.members()) {
       Files.move(member.folder().resolve("data"), member.folder().resolve("lost"));
       List<String> arguments = new ArrayList<>(List.of("snapshot", "restore", backup.toString()));
       arguments.addAll(cluster.identity(member));
-      arguments.addAll(advisedFlags());
       Command run = Command.inThisJvm(arguments.toArray());
       assertEquals(0, run.exitCode(), run::errors);
     }

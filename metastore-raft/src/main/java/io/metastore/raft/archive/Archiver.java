@@ -12,6 +12,7 @@ import io.metastore.core.message.ArchivedEntry;
 import io.metastore.core.message.Descent;
 import io.metastore.core.message.LogPosition;
 import io.metastore.core.message.Member;
+import io.metastore.core.mvcc.RevisionJump;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.mvcc.StoredDescent;
 import io.metastore.core.task.TaskScope;
@@ -238,6 +239,10 @@ public final class Archiver {
   }
 
   private void look(boolean last) throws InterruptedException {
+    if (member.views().query(RevisionJump::isAwaited)) {
+      // A series that began before the jump would claim the revisions of the gap.
+      return;
+    }
     // Before the state, so that the state has the entry that changed the members.
     List<Member> members = member.leads() ? member.views().query(MemberTable::list) : null;
     boolean deposed = members == null && ledMembers != null;

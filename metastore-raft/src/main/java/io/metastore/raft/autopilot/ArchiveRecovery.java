@@ -127,7 +127,7 @@ final class ArchiveRecovery {
       throw new IOException(last.reason());
     }
     try {
-      restore(found.get(), bump(choice, end), /* lostCluster= */ null);
+      restore(found.get(), highest(choice), /* lostCluster= */ null);
     } catch (BackupException | StartException e) {
       // Damage stays, but a disk or a network may recover.
       long pause = last == null ? RETRY.toNanos() : 3 * last.pauseNanos();
@@ -166,7 +166,7 @@ final class ArchiveRecovery {
   void replace(long lostCluster) throws IOException, StartException {
     ArchiveChoice choice = ArchiveChoice.in(archive);
     Choice.Chosen end = silentEnd(choice);
-    restore(end, bump(choice, end.chosen()), lostCluster);
+    restore(end, highest(choice), lostCluster);
   }
 
   private Choice.Chosen silentEnd(ArchiveChoice choice) throws IOException {
@@ -188,12 +188,11 @@ final class ArchiveRecovery {
     }
   }
 
-  private static long bump(ArchiveChoice choice, SeriesSummary end) {
-    long highest = choice.all().stream().mapToLong(SeriesSummary::revision).max().orElseThrow();
-    return highest - end.revision() + QuorumRecovery.REVISION_BUMP;
+  private static long highest(ArchiveChoice choice) {
+    return choice.all().stream().mapToLong(SeriesSummary::revision).max().orElseThrow();
   }
 
-  private void restore(Choice.Chosen choice, long bump, @Nullable Long lostCluster)
+  private void restore(Choice.Chosen choice, long highest, @Nullable Long lostCluster)
       throws IOException, StartException {
     SeriesSummary end = choice.chosen();
     // A random token gives the member and the cluster new ids.
@@ -208,12 +207,11 @@ final class ArchiveRecovery {
                 ? "no instance has data, so this one restores the archive"
                 : "no instance has later data, so this one restores the archive");
     MemberRestore.Restored restored =
-        MemberRestore.of(options, cluster).recover(end.series(), bump, lostCluster);
+        MemberRestore.of(options, cluster).recover(end.series(), highest, lostCluster);
     LogLine line = LogLine.warn(LOG).asEvent().addKeyValue("name", options.member().name());
     choice.lost().ifPresent(lost -> line.addKeyValue("lost-series", lost.text()));
     line.addKeyValue("data-until", Instant.ofEpochMilli(end.mark().getEnd().getTimeMillis()))
-        .addKeyValue("archived-revision", restored.revision() - bump)
-        .addKeyValue("revision", restored.revision())
+        .addKeyValue("archived-revision", restored.revision())
         .log("this instance has restored the cluster from its archive; later writes are lost");
   }
 }

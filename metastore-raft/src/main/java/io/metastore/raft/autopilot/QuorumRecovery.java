@@ -37,11 +37,6 @@ import org.slf4j.LoggerFactory;
 final class QuorumRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(QuorumRecovery.class);
 
-  /**
-   * Far more revisions than the lost voters can have been ahead, so fencing tokens keep growing.
-   */
-  static final long REVISION_BUMP = 1_000_000_000;
-
   /** An order is for the restart that follows it at once, in the same process. */
   @SuppressWarnings("TimeInStaticInitializer") // Older orders are of an earlier process.
   private static final Instant FIRST_USE = Instant.now();
@@ -219,11 +214,8 @@ final class QuorumRecovery {
     var cluster =
         ClusterOptions.ofNew(options.cluster().initialCluster(), UUID.randomUUID().toString());
     try (StoppedMember source = StoppedMember.openWithWholeLog(former, options.engine())) {
-      // Data from before the last recovery lack the jump of that one.
-      int jumps = source.contents().header().getClusterId() == lostCluster ? 1 : 2;
       MemberRestore.Restored restored =
-          MemberRestore.of(options, cluster)
-              .runAsSuccessor(source.contents(), jumps * REVISION_BUMP, lostCluster);
+          MemberRestore.of(options, cluster).runAsSuccessor(source.contents(), lostCluster);
       LogLine.warn(LOG)
           .asEvent()
           .addKeyValue("name", member.name())

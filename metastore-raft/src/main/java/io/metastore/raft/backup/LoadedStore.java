@@ -146,8 +146,10 @@ public final class LoadedStore implements Closeable {
   }
 
   /** Makes the files the store of a new cluster, and moves them. No view may be open. */
-  StoreState moveTo(Path store, BackupHeader header) throws IOException {
-    StoreState state = StoreAdoption.run(Objects.requireNonNull(engine), header);
+  StoreState moveTo(Path store, BackupHeader header, NewRevision rule, boolean isOnlyFounder)
+      throws IOException {
+    StorageEngine open = Objects.requireNonNull(engine);
+    StoreState state = rule.finish(open, StoreAdoption.run(open, header), isOnlyFounder);
     closeEngine();
     DurableFiles.replace(store(), store);
     return state;

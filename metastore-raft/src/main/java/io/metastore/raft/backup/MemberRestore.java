@@ -61,6 +61,9 @@ public record MemberRestore(
     Optional<Path> logDirectory,
     Function<String, Optional<StorageEngineProvider>> installed,
     boolean disablesAuth) {
+  /** In place of a bump: the store jumps over all revisions that were given out before. */
+  public static final long JUMP = -1;
+
   /** Creates a restore that leaves authentication as it is in the backup. */
   public MemberRestore(
       String name,
@@ -93,14 +96,15 @@ public record MemberRestore(
   /**
    * Figures of a restored store.
    *
+   * @param revision revision of the backup and its bump, before any jump
    * @param compactedRevision compaction mark; negative if there was no compaction
    * @param keys number of live keys
    * @param hasAlarms true if the backup has raised alarms, which may forbid writes
    */
   public record Restored(long revision, long compactedRevision, long keys, boolean hasAlarms) {
-    private static Restored of(StoreState state) {
+    private static Restored of(BackupHeader header, StoreState state) {
       return new Restored(
-          state.revision(), state.compactedRevision(), state.keys(), state.alarms() != 0);
+          header.getRevision(), state.compactedRevision(), state.keys(), state.alarms() != 0);
     }
   }
 
@@ -116,18 +120,20 @@ public record MemberRestore(
   /**
    * Fills the data directory. If this fails, nothing is left of it.
    *
-   * @param bump number of revisions by which the store goes ahead of the backup. If it is not 0,
-   *     all revisions before are compacted, so that clients that have seen later revisions than the
-   *     backup has notice the restore
+   * @param bump {@link #JUMP}, or the number of revisions by which the store goes ahead of the
+   *     backup. If it is not 0, all revisions before are compacted, so that clients that have seen
+   *     later revisions than the backup has notice the restore
    * @throws StartException if the directory or the engine cannot be used, or the disk fails
    * @throws BackupException if the backup is damaged
    */
   public Restored run(BackupSource backup, long bump) throws StartException, BackupException {
-    BackupHeader header = header(backup.header(), bump, version(backup.header()));
+    NewRevision rule = NewRevision.of(bump);
+    BackupHeader header = header(backup.header(), rule.bump(), version(backup.header(), rule));
     if (!(backup instanceof BackupFile file && file.isCheckpoint())) {
-      return run(directory -> copy(directory, backup, header));
+      return run(rule, directory -> copy(directory, backup, header, rule));
     }
     return run(
+        rule,
         directory -> {
           try (LoadedStore loaded = new LoadedStore(directory.temporary(), installed, engine)) {
             try (PublishedView view = StoreMeta.publish(loaded.load(file))) {
@@ -137,10 +143,10 @@ public record MemberRestore(
               }
               if (!loaded.canBecome(file.header())) {
                 return ofCheckpoint(
-                    header, copy(directory, new StoreSource(view, 0), header).state());
+                    header, copy(directory, new StoreSource(view, 0), header, rule).state());
               }
             }
-            return ofCheckpoint(header, loaded.moveTo(directory.store(), header));
+            return move(directory, loaded, header, rule);
           }
         });
   }
@@ -151,14 +157,16 @@ public record MemberRestore(
    *
    * @param lostCluster id of the backup's cluster, or of a later one that is replaced too
    */
-  public Restored runAsSuccessor(BackupSource backup, long bump, long lostCluster)
+  public Restored runAsSuccessor(BackupSource backup, long lostCluster)
       throws StartException, BackupException {
-    BackupHeader header = successorHeader(backup.header(), bump, lostCluster);
-    return run(directory -> copy(directory, backup, header));
+    // Data from before the last recovery lack the jump of that one.
+    NewRevision rule = NewRevision.jump(0, backup.header().getClusterId() == lostCluster ? 1 : 2);
+    BackupHeader header = successorHeader(backup.header(), lostCluster);
+    return run(rule, directory -> copy(directory, backup, header, rule));
   }
 
-  private BackupHeader successorHeader(BackupHeader backup, long bump, long lostCluster) {
-    return header(backup, bump, backup.getVersion()).toBuilder()
+  private BackupHeader successorHeader(BackupHeader backup, long lostCluster) {
+    return header(backup, 0, backup.getVersion()).toBuilder()
         .addAllRemovedMembers(backup.getRemovedMembersList())
         .addRemovedMembers(backup.getClusterId())
         .addRemovedMembers(lostCluster)
@@ -176,29 +184,37 @@ public record MemberRestore(
    */
   public Restored run(ArchiveSeries series, RestorePoint point, long bump)
       throws StartException, BackupException {
-    return replay(series, point, backup -> header(backup, bump, version(backup)));
+    NewRevision rule = NewRevision.of(bump);
+    return replay(
+        series, point, rule, backup -> header(backup, rule.bump(), version(backup, rule)));
   }
 
   /**
    * Restores the end of a series for a recovery, which never raises the cluster version.
    *
+   * @param highest highest revision in the whole archive
    * @param lostCluster as for {@link #runAsSuccessor}; null if no member of a cluster is left
    */
-  public Restored recover(ArchiveSeries series, long bump, @Nullable Long lostCluster)
+  public Restored recover(ArchiveSeries series, long highest, @Nullable Long lostCluster)
       throws StartException, BackupException {
     return replay(
         series,
         RestorePoint.NEWEST,
+        NewRevision.jump(highest, 1),
         backup ->
             lostCluster != null
-                ? successorHeader(backup, bump, lostCluster)
-                : header(backup, bump, backup.getVersion()));
+                ? successorHeader(backup, lostCluster)
+                : header(backup, 0, backup.getVersion()));
   }
 
   private Restored replay(
-      ArchiveSeries series, RestorePoint point, UnaryOperator<BackupHeader> newHeader)
+      ArchiveSeries series,
+      RestorePoint point,
+      NewRevision rule,
+      UnaryOperator<BackupHeader> newHeader)
       throws StartException, BackupException {
     return run(
+        rule,
         directory -> {
           try (LoadedStore loaded = new LoadedStore(directory.temporary(), installed, engine)) {
             BackupHeader header;
@@ -207,11 +223,11 @@ public record MemberRestore(
               BackupSource contents = archived.contents();
               header = newHeader.apply(contents.header());
               if (!loaded.canBecome(contents.header())) {
-                Filled copied = copy(directory, contents, header);
+                Filled copied = copy(directory, contents, header, rule);
                 return loaded.isCheckpoint() ? ofCheckpoint(header, copied.state()) : copied;
               }
             }
-            return ofCheckpoint(header, loaded.moveTo(directory.store(), header));
+            return move(directory, loaded, header, rule);
           }
         });
   }
@@ -225,15 +241,15 @@ public record MemberRestore(
     return new Filled(header, state, ContentHash.of(place.clearDescent().build().toByteArray()));
   }
 
-  private Restored run(Filling filling) throws StartException, BackupException {
+  private Restored run(NewRevision rule, Filling filling) throws StartException, BackupException {
     try (RestoredDirectory directory =
         RestoredDirectory.begin(dataDirectory, logDirectory.orElse(null))) {
       Filled filled = filling.fill(directory);
       directory.complete(
-          found(directory, filled),
+          found(directory, filled, rule),
           ClusterVersion.of(filled.header().getVersion().getNumber()).orElseThrow());
       RestoredAlarms.warn(name, filled.state());
-      return Restored.of(filled.state());
+      return Restored.of(filled.header(), filled.state());
     } catch (BackupException e) {
       throw e;
     } catch (StorageException e) {
@@ -248,29 +264,40 @@ public record MemberRestore(
     }
   }
 
-  private Filled copy(RestoredDirectory directory, BackupSource backup, BackupHeader header)
+  private Filled copy(
+      RestoredDirectory directory, BackupSource backup, BackupHeader header, NewRevision rule)
       throws IOException, StartException {
     try (StorageEngine opened = engine.open(ClosedFolders.create(directory.store()));
         StoreWriter writer = new StoreWriter(opened, header)) {
       ContentHash hash = new ContentHash(header, writer);
       backup.copyTo(hash);
-      return new Filled(header, writer.finish(), hash.value());
+      return new Filled(
+          header, rule.finish(opened, writer.finish(), isOnlyFounder()), hash.value());
     }
   }
 
+  private Filled move(
+      RestoredDirectory directory, LoadedStore loaded, BackupHeader header, NewRevision rule)
+      throws IOException, StartException {
+    return ofCheckpoint(header, loaded.moveTo(directory.store(), header, rule, isOnlyFounder()));
+  }
+
+  private boolean isOnlyFounder() {
+    return cluster.initialCluster().size() == 1;
+  }
+
   /** Creates the log of the new member, and returns its identity. */
-  private DataDirectory.Identity found(RestoredDirectory directory, Filled filled)
+  private DataDirectory.Identity found(RestoredDirectory directory, Filled filled, NewRevision rule)
       throws IOException, StartException {
     DataDirectory.Identity founder =
         MemberIdentity.ofNewCluster(name, engine.provider().name(), cluster);
     StoreState state = filled.state();
+    // Members that will jump must not meet members that will not.
+    long hash = rule.jumps() ? ~filled.hash() : filled.hash();
     DataDirectory.Identity identity =
         new DataDirectory.Identity(
             MemberIds.restoredClusterId(
-                founder.founders().keySet(),
-                filled.hash(),
-                state.appliedIndex(),
-                state.appliedTerm()),
+                founder.founders().keySet(), hash, state.appliedIndex(), state.appliedTerm()),
             founder.memberId(),
             founder.name(),
             founder.storage(),
@@ -279,18 +306,18 @@ public record MemberRestore(
     FoundingLog.create(directory.createLog(identity.memberId()), identity, state);
     // Instances that restore one backup each must agree on a founder. A recovery has only one.
     if (identity.founders().size() == 1 && filled.header().getRemovedMembersCount() == 0) {
-      ClusterNote.RESTORED.write(
-          dataDirectory, identity.clusterId(), Long.toHexString(filled.hash()));
+      ClusterNote.RESTORED.write(dataDirectory, identity.clusterId(), Long.toHexString(hash));
     }
     return identity;
   }
 
   /**
    * Returns the version of a restored cluster. A restore during an upgrade from version 5 or later
-   * does not finalize it.
+   * does not finalize it, unless the founders must know the jump at the first log entry.
    */
-  private static VersionRecord version(BackupHeader backup) {
-    return backup.getVersion().getNumber() >= ClusterVersion.V5.number()
+  private VersionRecord version(BackupHeader backup, NewRevision rule) {
+    ClusterVersion kept = rule.jumps() && !isOnlyFounder() ? ClusterVersion.V8 : ClusterVersion.V5;
+    return backup.getVersion().getNumber() >= kept.number()
         ? backup.getVersion()
         : ClusterVersion.NEWEST.record();
   }

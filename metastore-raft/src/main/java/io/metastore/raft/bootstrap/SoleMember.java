@@ -1,12 +1,16 @@
 package io.metastore.raft.bootstrap;
 
 import io.metastore.api.file.ClosedFolders;
+import io.metastore.api.file.DurableFiles;
 import io.metastore.api.storage.StorageEngine;
-import io.metastore.core.mvcc.PublishedView;
-import io.metastore.core.mvcc.StoreMeta;
+import io.metastore.core.apply.LocalProposals;
+import io.metastore.core.apply.StateMachine;
+import io.metastore.core.mvcc.RevisionJump;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.mvcc.StoredDescent;
 import io.metastore.protocol.logging.LogLine;
+import io.metastore.raft.backup.MemberRestore;
+import io.metastore.raft.backup.NewRevision;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberFiles;
 import io.metastore.raft.directory.MemberIds;
@@ -16,6 +20,7 @@ import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.offline.FoundingLog;
+import io.metastore.raft.ratis.offline.LogReplay;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,11 +32,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Change of a member into the only one of a new cluster, because the majority of its cluster is
- * lost. The member keeps its whole log: entries of which it does not know whether they are
- * committed may have been acknowledged by the others.
+ * lost. The member applies its whole log: entries of which it does not know whether they are
+ * committed may have been acknowledged by the others. Its revision then {@linkplain RevisionJump
+ * jumps} over those that only the others had.
  *
  * <p>The new cluster has another id, so that a lost member that comes back is a stranger and cannot
- * lead this one. One write of the identity makes the change; a crash before it changes nothing.
+ * lead this one. The store is changed first, and no longer fits the old cluster then. So every
+ * start completes a change that a crash has interrupted.
  *
  * <p>A file records the change until a start without the option. Otherwise an option that was
  * forgotten in a start script would part the member from the next cluster as well.
@@ -52,19 +59,18 @@ final class SoleMember {
     Path done = path.resolve(MemberFiles.FORCED);
     try {
       boolean forced = Files.exists(done);
-      if (!options.cluster().forceNew()) {
-        // Otherwise the path may not even be a directory, which is checked later.
-        if (forced) {
-          Files.delete(done);
-        }
-      } else if (forced) {
+      boolean wanted = options.cluster().forceNew();
+      if ((wanted && !forced) || Files.exists(path.resolve(MemberFiles.FORCING))) {
+        found(options, path);
+      } else if (wanted) {
         LogLine.warn(LOG)
             .addKeyValue("name", options.member().name())
             .log(
                 "--force-new-cluster was done at an earlier start, and is not repeated; leave it out. If the majority is lost again, this member will exit and name the step to take");
-      } else {
-        found(options, path);
-        ClosedFolders.close(Files.createFile(done));
+      }
+      // Otherwise the path may not even be a directory, which is checked later.
+      if (!wanted && Files.exists(done)) {
+        Files.delete(done);
       }
     } catch (IOException e) {
       throw NodeStorage.refusal(path, e);
@@ -91,9 +97,9 @@ final class SoleMember {
             Map.of(old.memberId(), PeerUrls.address(options.member().advertisePeerUrls())),
             false);
     try (DataDirectory directory = DataDirectory.open(path, options.member().log(), old)) {
-      StoreState state = state(options, directory);
-      FoundingLog.create(directory, sole, state);
+      FoundingLog.create(directory, sole, changeStore(options, directory));
       directory.moveTo(sole);
+      DurableFiles.replace(path.resolve(MemberFiles.FORCING), path.resolve(MemberFiles.FORCED));
     }
     LogLine.warn(LOG)
         .asEvent()
@@ -103,14 +109,21 @@ final class SoleMember {
         .log("this member is now the only one of a new cluster");
   }
 
-  /** Checks and repairs the data, and records their descent. Returns the state of the store. */
-  private static StoreState state(NodeOptions options, DataDirectory directory)
+  /** Checks and repairs the data, and makes them those of the new cluster. Returns their state. */
+  private static StoreState changeStore(NodeOptions options, DataDirectory directory)
       throws StartException, IOException {
     try (StorageEngine engine =
-            NodeStorage.open(options.engine(), directory, options.tuning().memoryBytes());
-        PublishedView view = StoreMeta.publish(engine)) {
+        NodeStorage.open(options.engine(), directory, options.tuning().memoryBytes())) {
+      ClosedFolders.close(Files.write(directory.path().resolve(MemberFiles.FORCING), new byte[0]));
+      DurableFiles.syncDirectory(directory.path());
+      StoreState state;
+      try (StateMachine store = StateMachine.open(engine, LocalProposals.NONE)) {
+        LogReplay.applyAll(directory, store);
+        state = store.state();
+      }
       StoredDescent.leave(engine, directory.identity().clusterId());
-      return view.state();
+      // The revisions of a migration are those of its source.
+      return state.isMirror() ? state : NewRevision.of(MemberRestore.JUMP).jumpNow(engine);
     }
   }
 }

@@ -32,12 +32,16 @@ public final class MemberFiles {
   /** File that records {@code --force-new-cluster} until a start without it. */
   public static final String FORCED = "forced-new-cluster";
 
+  /** File that exists from the first change of {@code --force-new-cluster} to its last. */
+  public static final String FORCING = "forcing-new-cluster";
+
   /** File with the key that the members prove to each other. */
   static final String PEER_KEY = "peer-key";
 
   /** Entries that exist only while the directory has an identity, or is being restored. */
   static final Set<String> OF_MEMBER =
-      Set.of(DataDirectory.LOG_MARK, "joined", FORCED, PEER_KEY, RestoredDirectory.TEMPORARY);
+      Set.of(
+          DataDirectory.LOG_MARK, "joined", FORCED, FORCING, PEER_KEY, RestoredDirectory.TEMPORARY);
 
   private static final Set<String> BEFORE_START =
       Set.of("lost+found", "fixtures", "token", "member", "newcomer", DataDirectory.LOCK_FILE);

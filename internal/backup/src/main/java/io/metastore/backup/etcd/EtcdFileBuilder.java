@@ -12,6 +12,7 @@ import io.metastore.core.message.BackupVersion;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.Lease;
 import io.metastore.core.message.Member;
+import io.metastore.core.message.RevisionGap;
 import io.metastore.core.message.Role;
 import io.metastore.core.message.User;
 import java.io.Closeable;
@@ -105,7 +106,12 @@ public final class EtcdFileBuilder implements BackupSink, Closeable {
     putMeta(EtcdSchema.TERM, EtcdSchema.number(header.getAppliedTerm()));
     putMeta(EtcdSchema.CONFIGURATION, EtcdMembers.configuration(header.getMembersList()));
     putMeta(EtcdSchema.STORAGE_VERSION, EtcdSchema.text(STORAGE_VERSION));
-    putCompaction(EtcdSchema.SCHEDULED_COMPACTION, header.getCompactedRevision());
+    // etcd knows no gaps, so its history begins after the last one.
+    long mark =
+        header.getDescent().getGapsList().stream()
+            .mapToLong(RevisionGap::getTo)
+            .reduce(header.getCompactedRevision(), Math::max);
+    putCompaction(EtcdSchema.SCHEDULED_COMPACTION, mark);
     putCompaction(EtcdSchema.FINISHED_COMPACTION, header.getPurgedRevision());
   }
 

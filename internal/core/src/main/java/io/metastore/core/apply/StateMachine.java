@@ -19,6 +19,7 @@ import io.metastore.core.mvcc.OperationCounts;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.RecordCache;
 import io.metastore.core.mvcc.ReplyRoom;
+import io.metastore.core.mvcc.RevisionJump;
 import io.metastore.core.mvcc.SpillLimit;
 import io.metastore.core.mvcc.SpillRecovery;
 import io.metastore.core.mvcc.StoreMeta;
@@ -54,6 +55,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
   // Used by the apply thread only.
   private AppliedEntries applied;
   private OriginWriter origins;
+  private boolean awaitsJump;
   private boolean draining;
   private boolean membersChanged;
 
@@ -75,6 +77,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
     this.replyRoom = new ReplyRoom(memory.bytes(MemoryShare.REPLY));
     this.applied = AppliedEntries.read(store.newest().view());
     this.origins = OriginWriter.after(store.newest());
+    this.awaitsJump = RevisionJump.isAwaited(store.newest().view());
     this.digests = new ChangeDigests(store.state().appliedIndex());
   }
 
@@ -188,6 +191,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
       foreignKeys.clear();
       applied = AppliedEntries.read(store.newest().view());
       origins = OriginWriter.after(store.newest());
+      awaitsJump = RevisionJump.isAwaited(store.newest().view());
       digests.restart(store.state().appliedIndex());
     }
     draining = true;
@@ -218,6 +222,11 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
       }
       lastIndex = commit.index();
       digests.begin(lastIndex, writer.revision());
+      if (awaitsJump && !commit.entries().isEmpty()) {
+        awaitsJump = false;
+        RevisionJump.apply(writer, commit.timeMicros());
+        origins = OriginWriter.after(writer);
+      }
       origins.begin(commit.timeMicros());
       for (ByteBuffer entry : commit.entries()) {
         prefetch.nextEntry();
@@ -265,6 +274,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
     foreignKeys.clear();
     applied = AppliedEntries.read(newest.view());
     origins = OriginWriter.after(newest);
+    awaitsJump = RevisionJump.isAwaited(newest.view());
 
     for (PublicationListener listener : listeners.publications()) {
       listener.published(newest, List.of());

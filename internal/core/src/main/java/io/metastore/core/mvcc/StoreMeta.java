@@ -19,6 +19,9 @@ public final class StoreMeta {
   /** Key for the state of a mirror. */
   public static final byte[] MIRROR_KEY = "mirror".getBytes(StandardCharsets.US_ASCII);
 
+  /** Key that exists while the store waits for a {@link RevisionJump}. */
+  static final byte[] JUMP_KEY = "jump".getBytes(StandardCharsets.US_ASCII);
+
   private static final byte[] ORIGIN_PREFIX = "origin".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] WHEN_PREFIX = "when".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] WHO_PREFIX = "who".getBytes(StandardCharsets.US_ASCII);
@@ -33,7 +36,7 @@ public final class StoreMeta {
 
   /** Returns the prefixes of the rows that have a meaning only in the store's own cluster. */
   public static List<byte[]> prefixesOfCluster() {
-    return List.of(originPrefix(), MIRROR_KEY.clone(), INSTALLED_KEY.clone());
+    return List.of(originPrefix(), MIRROR_KEY.clone(), JUMP_KEY.clone(), INSTALLED_KEY.clone());
   }
 
   /** Returns the prefixes of the optional rows that rely on revisions without a gap. */

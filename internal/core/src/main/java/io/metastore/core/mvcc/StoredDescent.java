@@ -11,8 +11,9 @@ import io.metastore.core.message.Descent;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Record of the history that a store belongs to, for its backups. No command depends on it, members
- * do not compare it, and earlier releases ignore it. So it needs no cluster version. Stateless.
+ * Record of the history that a store belongs to, for its backups. Members do not compare it, and
+ * earlier releases ignore it. Commands depend only on its {@link RevisionGaps}, so only those need
+ * a cluster version. Stateless.
  */
 public final class StoredDescent {
   private static final byte[] KEY = "descent".getBytes(StandardCharsets.US_ASCII);
@@ -34,6 +35,10 @@ public final class StoredDescent {
     view.put(Keyspace.META, KEY, descent.toByteArray());
   }
 
+  static void put(WriteBatch batch, Descent descent) {
+    batch.put(Keyspace.META, KEY, descent.toByteArray());
+  }
+
   /**
    * Takes the id of a history from the random origin of its first entry. Releases before 0.6.0 have
    * odd origins. Those give no id, because the members that have applied them before have none.
@@ -48,6 +53,7 @@ public final class StoredDescent {
   public static Descent.Builder after(long clusterId, Descent parent, long revision) {
     return Descent.newBuilder()
         .setFirstRevision(revision)
+        .addAllGaps(parent.getGapsList())
         .addAncestors(
             Ancestor.newBuilder()
                 .setClusterId(clusterId)
@@ -56,13 +62,13 @@ public final class StoredDescent {
         .addAllAncestors(parent.getAncestorsList().stream().limit(ANCESTORS_MAX - 1).toList());
   }
 
-  /** Records durably that a store takes its log, and so its id, from a cluster to a new one. */
+  /** Records durably that a store takes its history, and so its id, from a cluster to a new one. */
   public static void leave(StorageEngine engine, long clusterId) {
     WriteBatch batch = new WriteBatch();
     try (PublishedView view = StoreMeta.publish(engine)) {
       Descent old = of(view.view());
       Descent next = after(clusterId, old, view.state().revision()).setId(old.getId()).build();
-      batch.put(Keyspace.META, KEY, next.toByteArray());
+      put(batch, next);
     }
     engine.commit(batch);
     engine.flush();

@@ -67,7 +67,7 @@ public final class OriginQueries {
     long reached = Math.min(present, RevisionTimes.presentMicros(now));
     long next = reader.firstAfter(time);
     RevisionAtResponse.Builder response = RevisionAtResponse.newBuilder();
-    if (reader.find(next - 1).isPresent()) {
+    if (reader.timeMicros(next - 1) != 0) {
       long nextMicros = reader.timeMicros(next);
       // The cluster's own clock also exposes a jump that is smaller than the caller's skew.
       long clusterPresent = EpochMicros.of(now.plus(RevisionTimes.STEP_MAX));

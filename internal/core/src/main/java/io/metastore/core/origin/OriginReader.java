@@ -5,6 +5,7 @@ import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.message.OriginRecord;
 import io.metastore.core.mvcc.ReadState;
+import io.metastore.core.mvcc.RevisionGaps;
 import io.metastore.core.mvcc.StoreMeta;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,12 +22,14 @@ import java.util.TreeMap;
 public final class OriginReader {
   private final ReadState state;
   private final Map<Long, String> users = new TreeMap<>();
+  private final RevisionGaps gaps;
   private long page = -1;
   private List<Optional<OriginRecord>> slots = List.of();
 
   /** Creates a reader of a state, which the caller holds. */
   public OriginReader(ReadState state) {
     this.state = state;
+    this.gaps = RevisionGaps.of(state.view());
   }
 
   /** Returns the origin of a revision; empty if it is unknown or compacted. */
@@ -43,9 +46,9 @@ public final class OriginReader {
     return slot < slots.size() ? slots.get(slot) : Optional.empty();
   }
 
-  /** Returns the time of a revision; 0 if it is unknown or compacted. */
+  /** Returns the time of the last write up to a revision; 0 if it is unknown or compacted. */
   public long timeMicros(long revision) {
-    return find(revision).map(OriginRecord::getTimeMicros).orElse(0L);
+    return find(gaps.lastWritten(revision)).map(OriginRecord::getTimeMicros).orElse(0L);
   }
 
   /**

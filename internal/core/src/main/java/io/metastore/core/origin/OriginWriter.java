@@ -13,6 +13,7 @@ import io.metastore.core.message.Proposal;
 import io.metastore.core.mvcc.MvccWriter;
 import io.metastore.core.mvcc.OverlayView;
 import io.metastore.core.mvcc.ReadState;
+import io.metastore.core.mvcc.RevisionGaps;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.version.ClusterVersion;
 import io.metastore.protocol.RecordedUser;
@@ -48,15 +49,14 @@ public final class OriginWriter {
   public static OriginWriter after(ReadState state) {
     OriginWriter writer = new OriginWriter();
     writer.recording = isRecorded(state.view());
-    new OriginReader(state)
-        .find(state.revisionToRead())
-        .ifPresent(newest -> writer.load(state.view(), newest));
+    OriginReader reader = new OriginReader(state);
+    writer.lastMicros = reader.timeMicros(state.revisionToRead());
+    reader.find(state.revisionToRead()).ifPresent(newest -> writer.load(state.view(), newest));
     return writer;
   }
 
   private void load(StorageView view, OriginRecord newest) {
     last = newest.getRevision();
-    lastMicros = newest.getTimeMicros();
     byte[] stored = view.get(Keyspace.META, StoreMeta.whenKey(OriginRows.page(last))).orElseThrow();
     pageBytes = stored.length;
     System.arraycopy(stored, 0, page, 0, pageBytes);
@@ -112,6 +112,10 @@ public final class OriginWriter {
   /** Adds an origin from a backup. Returns false if it does not follow the last one. */
   public boolean restore(OverlayView view, OriginRecord origin) {
     long revision = origin.getRevision();
+    if (revision > last + 1 && RevisionGaps.of(view).lastWritten(revision - 1) == last) {
+      flush(view);
+      last = 0;
+    }
     if ((last != 0 && revision != last + 1) || origin.getTimeMicros() < Math.max(1, lastMicros)) {
       return false;
     }

@@ -8,6 +8,7 @@ import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.mvcc.ReadState;
+import io.metastore.core.mvcc.RevisionGaps;
 import io.metastore.core.mvcc.range.RangeReader;
 import io.metastore.core.txn.Txns;
 import java.util.ArrayList;
@@ -114,7 +115,7 @@ public final class WriteCheck {
     for (RangeRequest range : ranges) {
       long revision = range.getRevision();
       // A compacted revision refuses its branch. A future one may exist when the write is applied.
-      if (revision <= 0 || revision >= state.compactedRevision()) {
+      if (revision <= 0 || !RevisionGaps.isCompacted(state, revision)) {
         RangeRequest readable =
             range.toBuilder().setRevision(Math.min(revision, state.revisionToRead())).build();
         all.addResponsesBuilder().setResponseRange(collector.range(state, readable));

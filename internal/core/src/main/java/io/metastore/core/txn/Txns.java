@@ -17,6 +17,7 @@ import io.metastore.core.message.TxnResponseOrBuilder;
 import io.metastore.core.mvcc.KeyCommands;
 import io.metastore.core.mvcc.MvccWriter;
 import io.metastore.core.mvcc.ReadState;
+import io.metastore.core.mvcc.RevisionGaps;
 import io.metastore.core.mvcc.range.RangeCollector;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,7 +142,7 @@ public final class Txns {
     }
     // Unlike in a plain range, a negative revision does not stand for the newest one here. It lies
     // below the compaction mark, except for -1 before the first compaction, which etcd accepts too.
-    if (revision != 0 && revision < state.compactedRevision()) {
+    if (revision != 0 && RevisionGaps.isCompacted(state, revision)) {
       throw MetastoreException.of(ErrorCode.COMPACTED);
     }
   }

@@ -51,7 +51,7 @@ public enum ClusterVersion {
   /** RocksDB may keep large values in blob files, and instances note their stops in the archive. */
   V7(7, "0.8.0", 4, List.of()),
 
-  /** Members prove a key of their cluster to each other. */
+  /** Members prove a key of their cluster to each other. Revisions may have gaps. */
   V8(
       8,
       "0.9.0",

@@ -106,8 +106,12 @@ final class StreamRequests {
     watches.add(watch);
     permissions.added(watch);
     answer(store.revision(), WatchResponse.newBuilder().setWatchId(id).setCreated(true));
-    if (watch.next < store.compactedRevision()) {
-      cancelCompacted(watch, store.compactedRevision());
+    long readable = Math.max(watch.next, store.compactedRevision());
+    if (readable != store.revision() + 1) {
+      readable = hub.skipGap(readable);
+    }
+    if (readable != watch.next) {
+      cancelCompacted(watch, readable);
       return;
     }
     hub.post(new HubMessage.SyncRequested(watch, store.revision()));

@@ -83,8 +83,11 @@ public record KeyHistory(List<Version> versions, long next, long oldestRevision)
         throw e;
       }
       // A compaction has overtaken this walk, and may have kept a version that it has not reached.
-      oldest = oldestRevision(store, key);
-      return new KeyHistory(versions, at >= oldest ? at : 0, oldest);
+      long mark = oldestRevision(store, key);
+      if (mark == oldest) {
+        throw e; // A restore has lost the revision.
+      }
+      return new KeyHistory(versions, at >= mark ? at : 0, mark);
     }
     return new KeyHistory(versions, 0, oldest);
   }
@@ -95,32 +98,6 @@ public record KeyHistory(List<Version> versions, long next, long oldestRevision)
    * @param key any key that the caller may read; it need not exist
    */
   public static long oldestRevision(Metastore store, Bytes key) {
-    if (isReadable(store, key, 1)) {
-      return 1;
-    }
-    // The API has no call for it, so this is a binary search.
-    long compacted = 1;
-    long readable = store.range(Range.of(key).countOnly()).revision();
-    while (readable - compacted > 1) {
-      long middle = compacted + (readable - compacted) / 2;
-      if (isReadable(store, key, middle)) {
-        readable = middle;
-      } else {
-        compacted = middle;
-      }
-    }
-    return readable;
-  }
-
-  private static boolean isReadable(Metastore store, Bytes key, long revision) {
-    try {
-      store.range(Range.of(key).countOnly().at(revision));
-      return true;
-    } catch (RefusedException e) {
-      if (e.code() == ErrorCode.COMPACTED) {
-        return false;
-      }
-      throw e;
-    }
+    return new ReadableRevisions(store, key).from(1);
   }
 }

@@ -68,7 +68,8 @@ public record PrefixChanges(List<Change> changes, long next, long oldestRevision
     if (from > now) {
       throw MetastoreException.of(ErrorCode.FUTURE_REV);
     }
-    long oldest = KeyHistory.oldestRevision(store, prefix.isEmpty() ? Bytes.of("\0") : prefix);
+    var readable = new ReadableRevisions(store, prefix.isEmpty() ? Bytes.of("\0") : prefix);
+    long oldest = readable.from(1);
     boolean fragments = hasQuickFragments(store, keys);
     long start = from == 0 ? now : from;
     Newest found = new Newest(limit, kept);
@@ -76,7 +77,13 @@ public record PrefixChanges(List<Change> changes, long next, long oldestRevision
     for (long window = limit + 1L;
         to >= oldest && found.dropped == 0 && start - to < REVISIONS_MAX;
         window *= 2) {
-      long first = Math.max(oldest, to - window + 1);
+      long first = readable.from(Math.max(oldest, to - window + 1));
+      if (first > to) {
+        long before = readable.before(to, oldest);
+        start -= to - before;
+        to = before;
+        continue;
+      }
       WatchOptions past = WatchOptions.of(keys).from(first);
       try (Watch watch =
           store instanceof TypedMetastore typed

@@ -231,23 +231,6 @@ public final class LogFiles {
     }
   }
 
-  /**
-   * Copies all entries, durably, to the beginning of a log that {@link NewLog#create(Path, List)}
-   * has made. Its first entry must be the one after the last of these.
-   */
-  public void copyTo(Path member) throws IOException {
-    for (LogSegmentFile file : files) {
-      LogSegmentFile.Content content =
-          last != null && file.equals(last.file())
-              ? last.content()
-              : new LogSegmentFile.Content(file.last() + 1, (int) Files.size(file.path()), false);
-      if (content.next() > file.first()) {
-        file.copyTo(member.resolve(CURRENT), content);
-      }
-    }
-    DurableFiles.syncDirectory(member.resolve(CURRENT));
-  }
-
   /** Returns the segments, in their order. */
   List<LogSegmentFile> segments() {
     return files;

@@ -5,7 +5,6 @@ import io.metastore.raft.options.StartException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,19 +96,6 @@ record LogSegmentFile(Path path, long first, long last) {
     }
     Files.write(path, file.toByteArray(), StandardOpenOption.CREATE_NEW);
     DurableFiles.syncContent(path);
-  }
-
-  /**
-   * Copies the entries into another folder, as a closed segment, durably except for its name.
-   *
-   * @param content what {@link #read} has found; has at least one entry
-   */
-  void copyTo(Path folder, Content content) throws IOException {
-    Path copy = folder.resolve("log_" + first + "-" + (content.next() - 1));
-    Files.copy(path, copy);
-    try (FileChannel channel = FileChannel.open(copy, StandardOpenOption.WRITE)) {
-      channel.truncate(content.end()).force(true);
-    }
   }
 
   boolean isOpen() {

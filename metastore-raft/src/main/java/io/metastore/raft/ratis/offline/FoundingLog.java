@@ -27,8 +27,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  *
  * <pre>
  *   members of a backup     store at 812, term 5     log 813, term 6: voters n1 n2 n3
- *   the last of a cluster   store at 812, term 5     log 790 … 815, then 816, term 6: voter n1
- *                                                                   817, term 6: remove n2 n3
+ *   the last of a cluster   store at 815, term 5     log 816, term 6: voter n1
+ *                                                      817, term 6: remove n2 n3
  * </pre>
  *
  * <p>A log from entry 0 would be wrong: a member that joins later would get the log alone, and not
@@ -51,10 +51,11 @@ public final class FoundingLog {
   }
 
   /**
-   * Creates the log of the only founder, which keeps the log that it has, durably.
+   * Creates the log of the only founder, durably.
    *
    * @param directory directory of the member in its old cluster
    * @param identity identity of the member in the new cluster
+   * @param state state of the store, which has the whole old log
    * @throws StartException if the old log is damaged
    */
   public static void create(
@@ -62,12 +63,11 @@ public final class FoundingLog {
       throws IOException, StartException {
     LogFiles old =
         LogFiles.read(LogFiles.folder(directory.log(), directory.identity().clusterId()));
-    long index = Math.max(old.next(), state.appliedIndex() + 1);
+    long index = state.appliedIndex() + 1;
     long term = old.term() + 1;
     Path log = LogFiles.folder(directory.log(), identity.clusterId());
     NewLog.create(
         log, List.of(configuration(identity, index, term), removal(identity, index + 1, term)));
-    old.copyTo(log);
   }
 
   private static LogEntryProto configuration(

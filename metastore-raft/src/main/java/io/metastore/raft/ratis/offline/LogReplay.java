@@ -3,6 +3,7 @@ package io.metastore.raft.ratis.offline;
 import io.metastore.core.apply.Commit;
 import io.metastore.core.apply.EntryGroup;
 import io.metastore.core.apply.StateMachine;
+import io.metastore.core.message.LastEntry;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.DamagedLog;
@@ -46,6 +47,22 @@ public final class LogReplay {
                 int unused = store.apply(List.of(commit(entry)));
               }
             });
+  }
+
+  /**
+   * Applies all entries, committed or not, and moves the store's position to the end of the log.
+   *
+   * @throws StartException if the log is damaged
+   */
+  public static void applyAll(DataDirectory directory, StateMachine store)
+      throws IOException, StartException {
+    apply(directory, store, Long.MAX_VALUE);
+    LastEntry last =
+        LogFiles.read(LogFiles.folder(directory.log(), directory.identity().clusterId()))
+            .lastEntry();
+    if (last.getIndex() > store.state().appliedIndex()) {
+      int unused = store.apply(List.of(new Commit(last.getIndex(), last.getTerm(), List.of())));
+    }
   }
 
   /**

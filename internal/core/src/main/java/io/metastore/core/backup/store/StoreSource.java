@@ -22,6 +22,7 @@ import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.LeaseRecord;
 import io.metastore.core.mvcc.LeaseTable;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.RevisionGaps;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.mvcc.StoredDescent;
 import io.metastore.core.mvcc.VersionKey;
@@ -114,8 +115,13 @@ public final class StoreSource implements BackupSource {
     }
     if (header.getRevisionMicros() != 0) {
       OriginReader origins = new OriginReader(view);
-      for (long revision = origins.firstAfter(0); revision <= header.getRevision(); revision++) {
-        sink.origin(origins.find(revision).orElseThrow());
+      RevisionGaps gaps = RevisionGaps.of(view.view());
+      for (long revision = origins.firstAfter(0);
+          revision <= header.getRevision();
+          revision = gaps.skip(revision + 1)) {
+        if (gaps.lastWritten(revision) == revision) {
+          sink.origin(origins.find(revision).orElseThrow());
+        }
       }
     }
   }

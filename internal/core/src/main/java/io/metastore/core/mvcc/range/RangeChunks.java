@@ -15,6 +15,7 @@ import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.KeyScan;
 import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.RecordPart;
+import io.metastore.core.mvcc.RevisionGaps;
 
 /**
  * State of a RangeStream between two chunks (behaviour 29 of the contract; etcd 3.7). All chunks
@@ -75,7 +76,7 @@ public final class RangeChunks {
         throw MetastoreException.of(ErrorCode.FUTURE_REV);
       }
     }
-    if (revision < state.compactedRevision()) {
+    if (RevisionGaps.isCompacted(state, revision)) {
       throw MetastoreException.of(ErrorCode.COMPACTED);
     }
     started = true;

@@ -16,6 +16,7 @@ import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.KeyScan;
 import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.RecordPart;
+import io.metastore.core.mvcc.RevisionGaps;
 import java.util.Optional;
 
 /**
@@ -35,7 +36,7 @@ record RangeQuery(ReadState state, RangeRequest request, long revision) {
     if (revision > state.revisionToRead()) {
       throw MetastoreException.of(ErrorCode.FUTURE_REV);
     }
-    if (revision < state.compactedRevision()) {
+    if (RevisionGaps.isCompacted(state, revision)) {
       throw MetastoreException.of(ErrorCode.COMPACTED);
     }
     return new RangeQuery(state, request, revision);

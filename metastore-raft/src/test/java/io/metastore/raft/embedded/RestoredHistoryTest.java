@@ -1,0 +1,106 @@
+package io.metastore.raft.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.Administration;
+import io.metastore.api.Bytes;
+import io.metastore.api.Keys;
+import io.metastore.api.Metastore;
+import io.metastore.api.OpenOptions;
+import io.metastore.api.Put;
+import io.metastore.api.Range;
+import io.metastore.api.RevisionOrigin;
+import io.metastore.api.Txn;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.RefusedException;
+import io.metastore.protocol.history.KeyHistory;
+import io.metastore.protocol.history.PrefixChanges;
+import io.metastore.testkit.Await;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The history of a store that was restored several times, each time from the last one's backup. */
+@Tag("long")
+class RestoredHistoryTest {
+  private static final Bytes KEY = Bytes.of("k");
+
+  @TempDir private Path temp;
+  private final List<Long> kept = new ArrayList<>();
+  private final List<Long> lost = new ArrayList<>();
+
+  @ParameterizedTest
+  @ValueSource(strings = {"memory", "rocksdb"})
+  void onlyTheLostRevisionsCountAsCompacted(String engine) throws Exception {
+    // One store is saved before its first write, so two gaps touch.
+    int[] writes = {3, 2, 0, 2, 1};
+    for (int life = 0; life < writes.length; life++) {
+      OpenOptions options = OpenOptions.at(temp.resolve("store" + life)).withStorage(engine);
+      if (life > 0) {
+        Administration.restoreSnapshot(temp.resolve("backup" + (life - 1)), options);
+      }
+      try (Metastore store = Metastore.open(options)) {
+        for (int i = 0; i < writes[life]; i++) {
+          kept.add(put(store));
+        }
+        if (life == 1) {
+          store.compact(kept.get(1));
+          kept.removeFirst();
+        }
+        assertHistory(store);
+        store.admin().saveSnapshot(temp.resolve("backup" + life));
+        lost.add(put(store));
+      }
+    }
+  }
+
+  private long put(Metastore store) throws Exception {
+    long revision = Await.answer("a put", () -> store.put("k", "v")).revision();
+    assertTrue(lost.stream().allMatch(old -> old < revision), revision + " follows " + lost);
+    return revision;
+  }
+
+  private void assertHistory(Metastore store) {
+    for (long revision : lost) {
+      assertCompacted(() -> store.range(Range.of(KEY).at(revision)));
+      assertCompacted(
+          () -> store.txn(Txn.when().then(Put.of("k", "never"), Range.of(KEY).at(revision))));
+    }
+    if (!lost.isEmpty()) {
+      assertCompacted(() -> KeyHistory.read(store, KEY, lost.getLast(), 10));
+    }
+    List<Long> versions =
+        KeyHistory.read(store, KEY, 0, 100).versions().stream()
+            .map(KeyHistory.Version::revision)
+            .toList();
+    assertEquals(kept.reversed(), versions);
+
+    List<Long> changes = new ArrayList<>();
+    long next = 0;
+    do {
+      PrefixChanges page = PrefixChanges.read(store, KEY, next, 2, key -> {});
+      page.changes().forEach(change -> changes.add(change.revision()));
+      next = page.next();
+    } while (next != 0);
+    assertEquals(kept.reversed(), changes);
+
+    Map<Long, RevisionOrigin> origins = store.origins(Keys.one(KEY), kept);
+    for (long revision : kept) {
+      long atThatTime = store.revisionAt(origins.get(revision).time());
+      assertEquals(
+          revision, store.range(Range.of(KEY).at(atThatTime)).first().orElseThrow().modRevision());
+    }
+  }
+
+  private static void assertCompacted(Executable read) {
+    assertEquals(ErrorCode.COMPACTED, assertThrows(RefusedException.class, read).code());
+  }
+}

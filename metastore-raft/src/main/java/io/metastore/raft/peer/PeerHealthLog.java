@@ -9,8 +9,11 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +49,10 @@ public final class PeerHealthLog {
   private final long silenceMaxMillis;
   private final LongConsumer lost;
   private final Runnable leaderMissing;
+  private final LongSupplier nanoTime;
+  private long observedNanos;
+  // End of the last pause of this process; empty if it has had none.
+  private OptionalLong resumedNanos = OptionalLong.empty();
   private long leader;
   private int leaderless;
   private final Set<Long> answered = new HashSet<>();
@@ -61,6 +68,17 @@ public final class PeerHealthLog {
    */
   public PeerHealthLog(
       String name, Duration silenceMax, LongConsumer lost, Runnable leaderMissing) {
+    this(name, silenceMax, lost, leaderMissing, System::nanoTime);
+  }
+
+  PeerHealthLog(
+      String name,
+      Duration silenceMax,
+      LongConsumer lost,
+      Runnable leaderMissing,
+      LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+    this.observedNanos = nanoTime.getAsLong();
     this.name = name;
     this.silenceMaxMillis = silenceMax.toMillis();
     this.lost = lost;
@@ -88,6 +106,7 @@ public final class PeerHealthLog {
     } else if (leaderless < LEADERLESS_MAX && ++leaderless == LEADERLESS_MAX) {
       leaderMissing.run();
     }
+    boolean listened = hasListened();
     answered.retainAll(now.silentMillis().keySet());
     silent.retainAll(now.silentMillis().keySet());
     now.silentMillis()
@@ -100,12 +119,24 @@ public final class PeerHealthLog {
               long silence = answered.contains(member) ? millis : millis - silenceMaxMillis;
               boolean answers = silence <= silenceMaxMillis;
               String keys = " name=" + name + " member=" + MemberIds.hex(member);
-              if (!answers && silent.add(member)) {
+              if (!answers && listened && silent.add(member)) {
                 lost.accept(member);
               } else if (answers && silent.remove(member)) {
                 lines.add("member answers again" + keys);
               }
             });
     return lines;
+  }
+
+  /** Returns false shortly after a pause of this process, in which it could hear nobody. */
+  private boolean hasListened() {
+    long now = nanoTime.getAsLong();
+    long silenceMaxNanos = TimeUnit.MILLISECONDS.toNanos(silenceMaxMillis);
+    if (now - observedNanos
+        > INTERVAL.toNanos() + Math.max(INTERVAL.toNanos(), silenceMaxNanos / 4)) {
+      resumedNanos = OptionalLong.of(now);
+    }
+    observedNanos = now;
+    return resumedNanos.isEmpty() || now - resumedNanos.getAsLong() > silenceMaxNanos;
   }
 }

@@ -9,14 +9,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Log lines about the health of the other members, one for each change. */
 class PeerHealthLogTest {
   private final List<Long> lost = new ArrayList<>();
   private final AtomicInteger missed = new AtomicInteger();
+  private final AtomicLong nanos = new AtomicLong();
   private final PeerHealthLog log =
-      new PeerHealthLog("n1", Duration.ofSeconds(2), lost::add, missed::incrementAndGet);
+      new PeerHealthLog(
+          "n1", Duration.ofSeconds(2), lost::add, missed::incrementAndGet, nanos::get);
 
   @Test
   void aLostLeaderIsLoggedOnce() {
@@ -56,6 +59,19 @@ class PeerHealthLogTest {
     assertEquals(
         List.of("member answers again" + keys), log.changes(new Observation(7, Map.of(8L, 3L))));
     assertEquals(List.of(8L), lost);
+  }
+
+  @Test
+  void aLeaderThatWasPausedBlamesOnlyMembersThatStaySilent() {
+    log.changes(new Observation(7, Map.of(8L, 10L, 9L, 10L)));
+    nanos.addAndGet(Duration.ofSeconds(15).toNanos());
+    log.changes(new Observation(7, Map.of(8L, 15_000L, 9L, 15_000L)));
+    assertEquals(List.of(), lost);
+    for (long millis = 15_500; millis <= 17_500; millis += 500) {
+      nanos.addAndGet(Duration.ofMillis(500).toNanos());
+      assertEquals(List.of(), log.changes(new Observation(7, Map.of(8L, 10L, 9L, millis))));
+    }
+    assertEquals(List.of(9L), lost);
   }
 
   @Test

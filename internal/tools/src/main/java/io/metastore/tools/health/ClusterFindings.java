@@ -192,7 +192,13 @@ public final class ClusterFindings {
       }
     }
     long id = alarm.getMemberID();
-    String cause = "Alarm %s (id %s): ".formatted(alarm.getAlarm(), Long.toHexString(id));
+    String owner =
+        cluster.members().stream()
+            .filter(member -> member.member().getID() == id)
+            .map(MemberState::name)
+            .findAny()
+            .orElse(Long.toHexString(id));
+    String cause = "Alarm %s of %s: ".formatted(alarm.getAlarm(), owner);
     String remedy;
     if (alarm.getAlarm() == AlarmType.NOSPACE) {
       cause += "puts are refused";

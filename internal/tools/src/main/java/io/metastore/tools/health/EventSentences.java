@@ -49,8 +49,8 @@ final class EventSentences {
           entry("disk works again", "The disk of {path} works again after {after-ms} ms."),
           entry(
               "an alarm refuses writes; `metastore status` has the remedy",
-              "The alarm {alarm} (id {member}) refuses writes. `metastore status` has the remedy."),
-          entry("alarm disarmed", "The alarm {alarm} (id {member}) has ended."));
+              "The alarm {alarm} of {member} refuses writes. `metastore status` has the remedy."),
+          entry("alarm disarmed", "The alarm {alarm} of {member} has ended."));
 
   private EventSentences() {}
 

@@ -108,7 +108,7 @@ final class ClusterFindingsTest {
             MemberReport.Certificate.newBuilder().setPurpose("peers").setSecondsLeft(-1));
     assertEquals(
         List.of(
-            "Alarm NOSPACE (id 2): puts are refused",
+            "Alarm NOSPACE of n2: puts are refused",
             "The certificate of n2 for peers has expired",
             "Member n2 is 5990 log entries behind",
             "Member n2 cannot write to the archive in time, or cannot delete old files",

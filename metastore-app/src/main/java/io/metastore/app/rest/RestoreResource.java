@@ -11,9 +11,8 @@ import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.app.http.HttpReply;
 import io.metastore.protocol.history.BatchedWrites.Written;
 import io.metastore.protocol.history.Restoration;
+import io.metastore.protocol.history.RestoreSample;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -48,15 +47,10 @@ final class RestoreResource {
   }
 
   private static HttpReply preview(CallerStore store, Restoration plan, int limit) {
-    List<Map.Entry<Bytes, Restoration.Effect>> shown = new ArrayList<>();
-    Restoration.Preview preview =
-        plan.preview(
-            store.typed(),
-            step -> {
-              if (shown.size() < limit) {
-                shown.add(Map.entry(store.keep(step.difference().key()), step.effect()));
-              }
-            });
+    RestoreSample<Map.Entry<Bytes, Restoration.Effect>> shown =
+        new RestoreSample<>(
+            limit, step -> Map.entry(store.keep(step.difference().key()), step.effect()));
+    Restoration.Preview preview = plan.preview(store.typed(), shown::add);
     return ResponseJson.object(
         json -> {
           json.writeNumberField("base", plan.base());
@@ -65,8 +59,9 @@ final class RestoreResource {
           json.writeNumberField("delete", preview.deleted());
           json.writeNumberField("keep_new", preview.keptNew());
           json.writeNumberField("skip_leased", preview.skippedLeased());
+          json.writeNumberField("lose_lease", preview.losingLease());
           json.writeNumberField("transactions", preview.transactions());
-          ResponseJson.objects(json, "keys", shown, RestoreResource::write);
+          ResponseJson.objects(json, "keys", shown.steps(), RestoreResource::write);
         });
   }
 

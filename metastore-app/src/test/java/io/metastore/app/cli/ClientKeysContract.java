@@ -280,7 +280,10 @@ abstract class ClientKeysContract {
     assertEquals(
         "skip-leased\t/s/ended\nskip-leased\t/s/leased\ndelete\t/s/new\n",
         run(restore + " --dry-run").ok());
-    run(restore + " -y --leased --keep-new").ok();
+    var ended = run(restore + " -y --leased --keep-new");
+    ended.ok();
+    String notes = ended.err();
+    assertTrue(notes.contains("1 key will come back without a lease"), notes);
     assertEquals(3, contents("/s/", 0).size());
     assertEquals(0, store.get("/s/ended").orElseThrow().lease());
     assertEquals(lease, store.get("/s/leased").orElseThrow().lease());

@@ -74,6 +74,7 @@ public record Restoration(
   /**
    * Numbers of keys by their {@link Effect}.
    *
+   * @param losingLease those of the created keys that had a lease, and come back without one
    * @param transactions the number of transactions with a server's default limits. With more than
    *     one, the restore is not atomic
    */
@@ -83,6 +84,7 @@ public record Restoration(
       long deleted,
       long keptNew,
       long skippedLeased,
+      long losingLease,
       long transactions) {
     /** Returns the number of keys that are written or deleted. */
     public long writes() {
@@ -108,12 +110,16 @@ public record Restoration(
    */
   public Preview preview(Metastore store, Consumer<KeyStep> steps) {
     long[] counts = new long[Effect.values().length];
+    long losingLease = 0;
     TxnCount transactions = new TxnCount();
     for (Iterator<KeyStep> all = steps(store).iterator(); all.hasNext(); ) {
       KeyStep step = all.next();
       counts[index(step.effect())]++;
       if (step.effect().writes()) {
         transactions.add(write(step.difference()));
+      }
+      if (step.effect() == Effect.CREATE && step.difference().after().orElseThrow().lease() != 0) {
+        losingLease++;
       }
       steps.accept(step);
     }
@@ -123,6 +129,7 @@ public record Restoration(
         counts[index(Effect.DELETE)],
         counts[index(Effect.KEEP_NEW)],
         counts[index(Effect.SKIP_LEASED)],
+        losingLease,
         transactions.transactions());
   }
 

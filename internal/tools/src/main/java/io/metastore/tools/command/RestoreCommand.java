@@ -7,6 +7,7 @@ import io.metastore.protocol.history.BatchedWrites.Written;
 import io.metastore.protocol.history.Restoration;
 import io.metastore.protocol.history.Restoration.KeyStep;
 import io.metastore.protocol.history.Restoration.Preview;
+import io.metastore.protocol.history.RestoreSample;
 import io.metastore.tools.terminal.CommandOutput;
 import io.metastore.tools.terminal.OutputRow;
 import io.metastore.tools.terminal.OutputTable;
@@ -14,7 +15,6 @@ import io.metastore.tools.terminal.ProgressBar;
 import io.metastore.tools.terminal.SafeText;
 import io.metastore.tools.terminal.TextStyle;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -62,6 +62,12 @@ final class RestoreCommand extends ConnectedCommand {
               "Skipping "
                   + Notation.count(preview.skippedLeased(), "key")
                   + " with a lease; see --leased.");
+    }
+    if (preview.losingLease() > 0) {
+      out()
+          .note(
+              Notation.count(preview.losingLease(), "key")
+                  + " will come back without a lease, and stay for good.");
     }
     noteTransactions(out(), "restore", preview.transactions());
     String counts =
@@ -121,7 +127,10 @@ final class RestoreCommand extends ConnectedCommand {
   }
 
   private Preview sample(Metastore store, Restoration plan) {
-    List<String> shown = new ArrayList<>();
+    RestoreSample<String> sample =
+        new RestoreSample<>(
+            ConsentFlags.KEYS_SHOWN_MAX,
+            step -> "  " + action(step) + "  " + SafeText.key(step.difference().key()));
     Preview preview;
     try (ProgressBar bar = out().progress("Comparing", 0)) {
       preview =
@@ -129,12 +138,13 @@ final class RestoreCommand extends ConnectedCommand {
               store,
               step -> {
                 bar.show(0);
-                if (step.effect().writes() && shown.size() < ConsentFlags.KEYS_SHOWN_MAX) {
-                  shown.add("  " + action(step) + "  " + SafeText.key(step.difference().key()));
+                if (step.effect().writes()) {
+                  sample.add(step);
                 }
               });
     }
     if (selection.isPrefix() && !consent.isGiven() && streams().isInteractive()) {
+      List<String> shown = sample.steps();
       shown.forEach(out()::note);
       if (preview.writes() > shown.size()) {
         out().note("  and " + (preview.writes() - shown.size()) + " more; --dry-run lists all");

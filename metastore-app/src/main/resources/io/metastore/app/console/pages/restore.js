@@ -17,7 +17,7 @@ import { Name } from '../parts/text.js';
 /** @import {Diff} from '../parts/lines.js' */
 /** @typedef {'create' | 'update' | 'delete' | 'keep_new' | 'skip_leased'} Effect */
 /** @typedef {{key: Bytes, effect: Effect}} Step */
-/** @typedef {Record<Effect | 'base' | 'transactions', number> & {keys: Step[], diff?: Diff}} Preview */
+/** @typedef {Record<Effect | 'base' | 'lose_lease' | 'transactions', number> & {keys: Step[], diff?: Diff}} Preview */
 
 /** @type {Record<Effect, {title: string, tone: string}>} */
 const EFFECTS = {
@@ -49,6 +49,10 @@ function Effects({ preview }) {
       ? html`<${Lines} diff=${preview.diff} />`
       : html`<${Table} label="Keys that differ" columns=${['Effect', 'Key']}>${preview.keys.map(row)}<//>`}
     ${differing > preview.keys.length && html`<p class="muted">And ${number(differing - preview.keys.length)} more.</p>`}
+    ${preview.lose_lease > 0 &&
+    html`<${Notice} tone="warning" title="${count(preview.lose_lease, 'key')} will stay for good">
+      A key that had a lease comes back without one.
+    <//>`}
     ${preview.transactions > 1 &&
     html`<${Notice} tone="warning" title="This takes ${number(preview.transactions)} transactions">
       Clients see the steps between them. If the restore is interrupted, run it again.

@@ -13,7 +13,10 @@ const NARROW = { width: 380, height: 760 };
 
 export const members = process.env.MEMBERS.split(',');
 
-const browser = await chromium.launch({ executablePath: process.env.CHROMIUM });
+const browser = await chromium.launch({
+  executablePath: process.env.CHROMIUM,
+  ignoreDefaultArgs: ['--disable-back-forward-cache'],
+});
 const http = await request.newContext({ ignoreHTTPSErrors: true, timeout: PATIENCE_MILLIS });
 after(() => Promise.all([browser.close(), http.dispose()]));
 

@@ -83,6 +83,7 @@ final class ProblemException extends RuntimeException {
   private static int httpStatus(Status.Code code, ErrorCode error) {
     return switch (error) {
       case USER_EMPTY, AUTH_FAILED, AUTH_OLD_REVISION -> 401;
+      case PASSWORD_TOO_LONG -> 400;
       case COMPACTED -> 410;
       case REQUEST_TOO_LARGE -> 413;
       case REQUEST_TOO_MANY_REQUESTS -> 429;

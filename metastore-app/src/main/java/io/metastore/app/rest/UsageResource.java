@@ -68,8 +68,9 @@ final class UsageResource {
         break;
       }
       KeyTree inner = children(folders.getFirst().path());
-      if (inner.next().isPresent() || folders(inner).size() < inner.children().size()) {
-        break; // its folders would not add up to it
+      long inFolders = folders(inner).stream().mapToLong(KeyTree.Child::keys).sum();
+      if (inner.next().isPresent() || 2 * inFolders <= inner.keys()) {
+        break; // its folders would leave out most of it
       }
       folders.removeFirst();
       folders.addAll(folders(inner));

@@ -1,10 +1,11 @@
 // Frame of the console: the session, the navigation, and the page that the address names.
 
-import { dropToken, get, hasStatus, hasToken } from './core/api.js';
+import { dropLogin, dropToken, get, hasStatus, hasToken } from './core/api.js';
 import { fromText, label } from './core/bytes.js';
+import { dropDrafts, useDrafts } from './core/drafts.js';
 import { useLoad, useTick } from './core/load.js';
-import { html, render, useEffect, useRef, useState } from './core/preact.js';
-import { link, useRoute } from './core/route.js';
+import { html, render, useEffect, useLayoutEffect, useRef, useState } from './core/preact.js';
+import { endVisit, link, useRoute, visitNumber } from './core/route.js';
 import { AppContext } from './core/session.js';
 import { AccessPage } from './pages/access.js';
 import { ClusterPage } from './pages/cluster.js';
@@ -13,6 +14,7 @@ import { LeasesPage } from './pages/leases.js';
 import { LocksPage } from './pages/locks.js';
 import { LoginPage } from './pages/login.js';
 import { TopPage } from './pages/top.js';
+import { Dialog, dropForms } from './parts/dialog.js';
 import { Drafts } from './parts/drafts.js';
 import { Icon } from './parts/icon.js';
 import { Empty, Failure } from './parts/states.js';
@@ -43,9 +45,40 @@ function switchTheme() {
   else localStorage.setItem(THEME, dataset.theme);
 }
 
+/** Removes all data from the page, with the state of its parts. */
+function hide() {
+  render(null, document.body);
+  document.title = 'MetaStore';
+}
+
+/** The visit to which the login and the typed text in memory belong. */
+let shownVisit = visitNumber();
+
+function show() {
+  if (shownVisit !== visitNumber()) [dropLogin, dropDrafts, dropForms].forEach((drop) => drop());
+  shownVisit = visitNumber();
+  render(html`<${Console} />`, document.body);
+}
+
+/** Needs no answer of the member, which may hang. */
 function signOut() {
+  hide();
   dropToken();
-  location.reload();
+  endVisit();
+  show();
+}
+
+function SignOut() {
+  const [asking, setAsking] = useState(false);
+  const hasDrafts = useDrafts().length > 0;
+  return html`
+    <button class="quiet" onClick=${hasDrafts ? () => setAsking(true) : signOut}>Sign out</button>
+    ${asking &&
+    html`<${Dialog} title="You have unsaved text" danger confirm="Discard it and sign out"
+      onConfirm=${async () => signOut()} onClose=${() => setAsking(false)}>
+      <p>Signing out leaves nothing of yours in this tab.</p>
+    <//>`}
+  `;
 }
 
 /** @param {{session: Session, page: string, live: boolean}} props */
@@ -64,7 +97,7 @@ function Header({ session, page, live }) {
         <${Verdict} revision=${session.revision} live=${live} />
         ${session.user && html`<span class="badge"><${Name} of=${fromText(session.user)} /></span>`}
         ${hasToken()
-          ? html`<button class="quiet" onClick=${signOut}>Sign out</button>`
+          ? html`<${SignOut} />`
           : session.authentication && html`<a href=${link('login')}>Change user</a>`}
         <button class="quiet" aria-label="Switch between light and dark" onClick=${switchTheme}>
           <${Icon} name="theme" />
@@ -100,8 +133,19 @@ function Console() {
   const { session, error, refused, reload, signedIn } = useSession();
   const [report, setReport] = useState({ changes: 0, message: /** @type {View} */ (null) });
   const { title = 'Not found', Page = Missing } = PAGES.find((each) => each.page === page) ?? {};
-  const needsLogin = refused || page === 'login';
-  const subject = label(place.key ?? place.prefix ?? '');
+  const isSignedOut = !session && visitNumber() > 0 && !hasToken();
+  const needsLogin = refused || page === 'login' || isSignedOut;
+  const subject = needsLogin ? '' : label(place.key ?? place.prefix ?? '');
+  const lastUser = useRef('');
+  useLayoutEffect(() => {
+    if (!session?.user) return;
+    if (lastUser.current && lastUser.current !== session.user) {
+      endVisit();
+      shownVisit = visitNumber(); // the former user has not signed out, and may come back for the typed text
+      setReport((last) => ({ ...last, message: null }));
+    }
+    lastUser.current = session.user;
+  }, [session?.user]);
   useEffect(() => {
     document.title = [subject, needsLogin ? 'Sign in' : title, 'MetaStore'].filter(Boolean).join(' · ');
   }, [subject, title, needsLogin]);
@@ -145,4 +189,7 @@ function Console() {
 
 const theme = localStorage.getItem(THEME);
 if (theme) document.documentElement.dataset.theme = theme;
-render(html`<${Console} />`, document.body);
+// The button Back brings a page back as it was left, even if the user has signed out on a later page.
+addEventListener('pagehide', hide);
+addEventListener('pageshow', (event) => event.persisted && show());
+show();

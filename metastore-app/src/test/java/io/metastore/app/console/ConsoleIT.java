@@ -103,6 +103,24 @@ final class ConsoleIT {
   }
 
   @Test
+  void withSlipsAndLostAnswers() throws Exception {
+    int port = FreePorts.next();
+    members.add(
+        ServerProcess.launch(
+            folder,
+            port,
+            Map.of(),
+            "--name=n1",
+            "--request-timeout=60000",
+            "--bcrypt-cost=4",
+            "--storage=memory"));
+    urls.add("http://127.0.0.1:" + port);
+    members.getFirst().awaitLine("ready to serve client requests");
+    run("slips.test.js");
+    run("leaving.test.js");
+  }
+
+  @Test
   void withAPast() throws Exception {
     Installed.require(Path.of("/usr/bin/faketime"), "faketime");
     Path clock = folder.resolve("clock");

@@ -26,6 +26,8 @@ const REPORTS = /^\.\.\/(session|cluster|events)\b/;
  * @type {{name: string, password: string} | undefined}
  */
 let pending;
+/** Ends the changes of a user who signs out, so that no late answer shows up. */
+let changes = new AbortController();
 
 /** Refusal by the member. The status is 0 if the member did not answer. */
 export class Refusal extends Error {
@@ -93,8 +95,9 @@ export async function send(url, options = {}) {
 async function request(url, options, authorization) {
   const headers = { accept: 'application/json', ...(authorization ? { authorization } : {}), ...options.headers };
   // Without a cache, so that no value stays on the user's disk.
-  const response = await fetch(url, { ...options, headers, cache: 'no-store' }).catch(() => {
-    throw new Refusal(0, 'The member does not answer.');
+  const response = await fetch(url, { signal: changes.signal, ...options, headers, cache: 'no-store' }).catch(() => {
+    const isChange = options.method === 'PUT' || options.method === 'DELETE';
+    throw new Refusal(0, `The member does not answer.${isChange ? ' The change may have been made.' : ''}`);
   });
   if (response.ok) return response;
   const isJson = response.headers.get('content-type')?.includes('json');
@@ -166,8 +169,15 @@ export async function compareAndSet(key, value, expected) {
 
 export const hasToken = () => pending !== undefined || sessionStorage.getItem(TOKEN) !== null;
 
-export function dropToken() {
+/** Forgets the login that this page has in memory. */
+export function dropLogin() {
   pending = undefined;
+  changes.abort();
+  changes = new AbortController();
+}
+
+export function dropToken() {
+  dropLogin();
   sessionStorage.removeItem(TOKEN);
 }
 

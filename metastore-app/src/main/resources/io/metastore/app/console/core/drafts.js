@@ -7,12 +7,14 @@ import { useApp } from './session.js';
 
 /** @import {Entry} from './api.js' */
 /** @import {Bytes} from './bytes.js' */
+/** @import {Notation} from './formats.js' */
 /**
  * @typedef {object} Draft
  * @property {string} user who has typed it; empty while authentication was off
  * @property {Entry} [entry] the version that the edit began with
  * @property {Bytes} [folder] the folder of a new key
  * @property {string} name the rest of a new key
+ * @property {Notation} notation how the text stands for the value
  * @property {string} text
  */
 
@@ -30,7 +32,10 @@ export function keepDraft(draft, unsaved) {
   changes.dispatchEvent(new Event('change'));
 }
 
-/** Returns the drafts of the user. Those of a former user of this tab wait for that user. */
+/** Forgets the drafts of all users. */
+export const dropDrafts = () => drafts.clear();
+
+/** Returns the drafts of the user. Those of a user whose session has ended wait for that user. */
 export function useDrafts() {
   const { session } = useApp();
   const [, setChanges] = useState(0);

@@ -1,7 +1,7 @@
 // Views of a value. JSON is laid out from its tokens, so that long numbers, escapes and repeated
 // names stay as they are stored.
 
-import { hex, label } from './bytes.js';
+import { fromText, hex, label, toText } from './bytes.js';
 
 /** @import {Bytes} from './bytes.js' */
 /** @typedef {string | {open: string, items: {name?: string, node: Node}[]}} Node */
@@ -128,4 +128,25 @@ export function kubernetesKind(value) {
   } catch {
     return undefined;
   }
+}
+
+/** @typedef {'lf' | 'crlf' | 'hex'} Notation */
+
+/** The forms in which a value is edited. @type {Record<Notation, (text: string) => Bytes | undefined>} */
+export const PARSERS = { lf: fromText, crlf: (text) => fromText(text.replaceAll('\n', '\r\n')), hex: fromHex };
+
+/**
+ * Returns a value as text for an editor. A text field turns every line ending into a line feed, so
+ * it gets only values that come back from it unchanged.
+ *
+ * @param {Bytes} value
+ * @returns {{notation: Notation, text: string}}
+ */
+export function notate(value) {
+  const text = toText(value);
+  if (text !== undefined && !text.includes('\0')) {
+    if (!text.includes('\r')) return { notation: 'lf', text };
+    if (!/\r(?!\n)|(?<!\r)\n/.test(text)) return { notation: 'crlf', text: text.replaceAll('\r\n', '\n') };
+  }
+  return { notation: 'hex', text: toHex(value) };
 }

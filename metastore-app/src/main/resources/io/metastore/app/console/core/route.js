@@ -8,6 +8,8 @@ import { useEffect, useState } from './preact.js';
 /** @import {Parameters} from './api.js' */
 /** @typedef {Record<string, string | undefined>} Place */
 
+const VISIT = 'metastore-visit';
+
 /** @param {string} page @param {Parameters} [place] */
 export function link(page, place = {}) {
   const search = query(place).replaceAll('%2f', '/');
@@ -22,7 +24,21 @@ export function go(page, place) {
 /** Returns the revision in a parameter, if it is one. @param {string | undefined} text */
 export const revisionOf = (text) => (/^[1-9]\d{0,14}$/.test(text ?? '') ? Number(text) : undefined);
 
+/** Returns the number of users who have left this tab. */
+export const visitNumber = () => Number(sessionStorage.getItem(VISIT));
+
+/** Makes the addresses in this tab's history lose their keys, because their user has left. */
+export function endVisit() {
+  sessionStorage.setItem(VISIT, String(visitNumber() + 1));
+  dispatchEvent(new HashChangeEvent('hashchange'));
+}
+
 function current() {
+  // A page cannot delete entries of the history, so each entry notes its visit.
+  const visit = visitNumber();
+  const noted = history.state?.visit;
+  if (noted === undefined) history.replaceState({ visit }, '');
+  else if (noted !== visit) history.replaceState({ visit }, '', location.href.replace(/(#[^?]*).*/s, '$1'));
   const [, page = '', search = ''] = /^#\/?([^?]*)\??(.*)$/s.exec(location.hash) ?? [];
   /** @type {Place} */
   const place = Object.fromEntries(

@@ -55,10 +55,9 @@ export const readsAll = (session) => covers(session.readable, '', true);
 export const mayChange = (session, key, isPrefix) =>
   covers(session.readable, key, isPrefix) && covers(session.writable, key, isPrefix);
 
-/** Returns true if some key with a prefix is writable. @param {Session} session @param {Bytes} prefix */
+/** Returns true if the user may change some key with a prefix. @param {Session} session @param {Bytes} prefix */
 export function mayCreateIn(session, prefix) {
-  const end = prefixEnd(prefix);
-  return session.writable.some(
-    (each) => (end === '' || each.key < end) && (each.end === '' || prefix < each.end),
-  );
+  const overlap = (/** @type {Interval[]} */ all) => all.every(({ key }) => all.every(({ end }) => end === '' || key < end));
+  const folder = { key: prefix, end: prefixEnd(prefix) };
+  return session.writable.some((writable) => session.readable.some((readable) => overlap([folder, writable, readable])));
 }

@@ -1,14 +1,15 @@
 // Editor of a value. Saving shows the difference first, and is a compare-and-set.
 
 import { address, compareAndSet, hasStatus, post } from '../core/api.js';
-import { fromText, toText } from '../core/bytes.js';
+import { fromText } from '../core/bytes.js';
 import { keepDraft } from '../core/drafts.js';
-import { fromHex, toHex } from '../core/formats.js';
+import { notate, PARSERS } from '../core/formats.js';
 import { useAction } from '../core/load.js';
 import { html, useLayoutEffect, useMemo, useRef, useState } from '../core/preact.js';
 import { go } from '../core/route.js';
 import { useApp } from '../core/session.js';
 import { Dialog } from '../parts/dialog.js';
+import { ValueField, valueOf } from '../parts/field.js';
 import { submitted } from '../parts/layout.js';
 import { Lines } from '../parts/lines.js';
 import { Failure, Notice } from '../parts/states.js';
@@ -17,28 +18,9 @@ import { Name } from '../parts/text.js';
 /** @import {Entry} from '../core/api.js' */
 /** @import {Bytes} from '../core/bytes.js' */
 /** @import {Draft} from '../core/drafts.js' */
+/** @import {View} from '../core/preact.js' */
 /** @import {Diff} from '../parts/lines.js' */
 /** @typedef {{key: Bytes, value: Bytes, diff: Diff}} Review */
-
-/**
- * Returns the form in which a value is edited. A text field turns every line ending into a line
- * feed, so it gets only values that come back from it unchanged.
- *
- * @param {Bytes} value
- * @returns {{title: string, text: string, parse: (text: string) => Bytes | undefined}}
- */
-function notation(value) {
-  const text = toText(value);
-  if (text !== undefined && !text.includes('\0')) {
-    if (!text.includes('\r')) return { title: 'Value', text, parse: fromText };
-    const lines = text.replaceAll('\r\n', '\n');
-    const parse = (/** @type {string} */ typed) => fromText(typed.replaceAll('\n', '\r\n'));
-    if (!lines.includes('\r') && parse(lines) === value) {
-      return { title: 'Value, with CRLF line endings', text: lines, parse };
-    }
-  }
-  return { title: 'Value, in hex', text: toHex(value), parse: fromHex };
-}
 
 /** @param {Bytes} key @param {Bytes} value @returns {Promise<Review>} */
 const compare = async (key, value) => ({ key, value, diff: await post(address('diff/', key), { value }) });
@@ -58,29 +40,22 @@ export const newDraft = (user, subject) => ({
   ...subject,
   user,
   name: '',
-  text: 'entry' in subject ? notation(subject.entry.value).text : '',
+  ...notate('entry' in subject ? subject.entry.value : ''),
 });
 
 /** @param {{draft: Draft, onClose: () => void}} props */
 export function Editor({ draft, onClose }) {
   const { entry, folder = '' } = draft;
   const { changed } = useApp();
-  const { title, text, parse } = useMemo(() => notation(entry?.value ?? ''), [entry]);
+  const stored = useMemo(() => notate(entry?.value ?? ''), [entry]);
   const [review, setReview] = useState(/** @type {Review | null} */ (null));
   const action = useAction();
   const form = useRef(/** @type {HTMLFormElement | null} */ (null));
-  const field = useRef(/** @type {HTMLTextAreaElement | null} */ (null));
   const base = entry?.mod_revision ?? 0;
-  useLayoutEffect(() => {
-    const name = form.current?.querySelector('input');
-    if (name) name.value = draft.name;
-    if (field.current) field.current.value = draft.text;
-    field.current?.setSelectionRange(0, 0);
-    (name ?? field.current)?.focus();
-  }, []);
-  function typed() {
-    Object.assign(draft, { name: form.current?.querySelector('input')?.value ?? '', text: field.current?.value });
-    keepDraft(draft, draft.name !== '' || draft.text !== text);
+  useLayoutEffect(() => /** @type {HTMLElement | null} */ (form.current?.querySelector('input, textarea') ?? null)?.focus(), []);
+  function typed(/** @type {Partial<Draft>} */ change) {
+    Object.assign(draft, change);
+    keepDraft(draft, draft.name !== '' || draft.text !== stored.text || draft.notation !== stored.notation);
   }
   function close() {
     keepDraft(draft, false);
@@ -88,36 +63,44 @@ export function Editor({ draft, onClose }) {
   }
 
   const typedKey = () => entry?.key ?? folder + fromText(draft.name);
-  const submit = submitted(() =>
-    action.run(async () => {
-      const value = parse(draft.text);
-      if (value === undefined) throw new Error('The value must be pairs of hex digits, such as 0a ff.');
-      setReview(await compare(typedKey(), value));
-    }),
-  );
+  /** @param {Bytes} key @param {Bytes} value @param {View} message */
+  function saved(key, value, message) {
+    changed(message);
+    // What was typed while a request was under way is not saved.
+    if (typedKey() !== key || PARSERS[draft.notation](draft.text) !== value) return;
+    close();
+    if (!entry) go('keys', { key });
+  }
+  /** Shows the difference, unless a save whose answer was lost has left none. @param {Bytes} key @param {Bytes} value */
+  async function check(key, value) {
+    const next = await compare(key, value);
+    const { mod_revision: found, complete, hunks } = next.diff;
+    const isSaved = found > base && complete && hunks.length === 0;
+    setReview(isSaved ? null : next);
+    if (isSaved) saved(key, value, html`This value of <${Name} of=${key} /> is already saved.`);
+  }
+  const submit = submitted(() => action.run(async () => check(typedKey(), valueOf(draft))));
   async function save(/** @type {Review} */ { key, value, diff }) {
     try {
       await compareAndSet(key, value, diff.mod_revision);
     } catch (error) {
       if (!hasStatus(error, 412)) throw error;
-      setReview(await compare(key, value));
+      await check(key, value);
       return false;
     }
-    changed(html`Saved <${Name} of=${key} />.`);
-    // What was typed while a request was under way is not saved.
-    if (typedKey() !== key || parse(draft.text) !== value) return true;
-    close();
-    if (!entry) go('keys', { key });
+    saved(key, value, html`Saved <${Name} of=${key} />.`);
     return true;
   }
+  const isNew = review?.diff.mod_revision === 0;
   const conflict = review && review.diff.mod_revision !== base;
   // A new dialog for a new conflict, so that a second click cannot confirm it unseen.
   return html`
-    <form ref=${form} class="stack padded" onSubmit=${submit} onInput=${typed}>
+    <form ref=${form} class="stack padded" onSubmit=${submit}>
       ${!entry &&
       html`<label>Key<span class="joined">${folder && html`<${Name} of=${folder} />`}
-        <input name="name" required autocomplete="off" spellcheck=${false} /></span></label>`}
-      <label>${title}<textarea ref=${field} rows="16" spellcheck=${false}></textarea></label>
+        <input name="name" required autocomplete="off" spellcheck=${false} defaultValue=${draft.name}
+          onInput=${(/** @type {{target: HTMLInputElement}} */ { target }) => typed({ name: target.value })} /></span></label>`}
+      <${ValueField} typed=${draft} onChange=${typed} />
       <${Failure} error=${action.error} />
       <div class="actions">
         <button class="primary" aria-disabled=${action.busy}>Review and save…</button>
@@ -129,7 +112,11 @@ export function Editor({ draft, onClose }) {
       danger=${conflict} confirm=${conflict ? 'Save over it' : 'Save'}
       onConfirm=${() => save(review)} onClose=${() => setReview(null)}>
       ${conflict && html`<${Conflict} base=${base} found=${review.diff.mod_revision} />`}
-      <${Lines} diff=${review.diff} />
+      ${isNew && entry?.lease &&
+      html`<${Notice} tone="warning" title="The key will stay for good">
+        It had a lease, which may have ended. Saving creates it without one.
+      <//>`}
+      ${isNew && review.value === '' ? html`<p class="loading">The value is empty.</p>` : html`<${Lines} diff=${review.diff} />`}
     <//>`}
   `;
 }

@@ -1,7 +1,7 @@
 // Page of the keys: the tree or a search at the left, a key or a prefix at the right.
 
 import { fromText, toLenientText } from '../core/bytes.js';
-import { html, useEffect, useRef } from '../core/preact.js';
+import { html, useEffect, useRef, useState } from '../core/preact.js';
 import { go, link, revisionOf } from '../core/route.js';
 import { mayChange, useApp } from '../core/session.js';
 import { localTime } from '../core/units.js';
@@ -32,8 +32,8 @@ function Crumbs({ path, at }) {
   return html`<h2 class="crumbs">${path ? html`${crumbs}<${Name} of=${rest} />` : 'All keys'}</h2>`;
 }
 
-/** @param {{place: Place}} props */
-function SearchForm({ place }) {
+/** @param {{place: Place, onSearch: () => void}} props */
+function SearchForm({ place, onSearch }) {
   const input = useRef(/** @type {HTMLInputElement | null} */ (null));
   useEffect(() => {
     if (input.current) input.current.value = toLenientText(place.q ?? '');
@@ -48,7 +48,9 @@ function SearchForm({ place }) {
     addEventListener('keydown', focus);
     return () => removeEventListener('keydown', focus);
   }, []);
-  const search = submitted(({ q }) => go('keys', { ...place, q: fromText(q) || undefined }));
+  const search = submitted(({ q }) =>
+    fromText(q) === place.q ? onSearch() : go('keys', { ...place, q: fromText(q) || undefined }),
+  );
   return html`
     <form class="search" role="search" onSubmit=${search}>
       <${Icon} name="search" />
@@ -66,6 +68,8 @@ export function KeysPage({ place }) {
   const at = revisionOf(place.at);
   const restore = revisionOf(place.restore);
   const time = place.time && Date.parse(place.time) ? `, as of ${localTime(place.time)} in ${ZONE}` : '';
+  const [repeats, setRepeats] = useState(0);
+  const search = JSON.stringify([place.q, place.values, at, repeats, session.readable]);
   const Pane = isPrefix ? PrefixPane : KeyPane;
   const crumbs = html`<${Crumbs} path=${path} at=${at} />`;
   return html`
@@ -80,9 +84,9 @@ export function KeysPage({ place }) {
     <//>`}
     <div class="split">
       <nav class="card browser" aria-label="Keys">
-        <${SearchForm} place=${place} />
+        <${SearchForm} place=${place} onSearch=${() => setRepeats(repeats + 1)} />
         ${place.q
-          ? html`<${SearchResults} key=${`${place.values} ${at} ${place.q}`} place=${place} at=${at} />`
+          ? html`<${SearchResults} key=${search} place=${place} at=${at} />`
           : html`<${Tree} path=${path} isPrefix=${isPrefix} at=${at} />`}
       </nav>
       <section class="card pane">

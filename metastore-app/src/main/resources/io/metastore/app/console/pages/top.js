@@ -29,6 +29,15 @@ const ORDERS = [
   { title: 'Bytes', by: 'bytes', measure: 'bytes' },
   { title: 'Time', by: 'time', measure: 'millis' },
 ];
+/** What the console and the command line ask besides etcd's calls. @type {Record<string, string>} */
+const REPORTS = {
+  Caller: 'Check of the session',
+  Cluster: 'State of the cluster',
+  Traffic: 'Busiest clients',
+  Origins: 'Authors of changes',
+  RevisionAt: 'Revision at a time',
+  KeySizes: 'Sizes of keys',
+};
 
 /** @param {string} text */
 const name = (text) => text && html`<${Name} of=${fromText(text)} />`;
@@ -49,7 +58,9 @@ const costs = ({ requests, bytes, millis }) =>
   [short(requests), size(bytes), number(Math.round(millis))].map((text) => html`<td class="number">${text}</td>`);
 
 /** @param {Row} row */
-const caller = (row) => html`${who(row)}<td class="grow">${row.call} ${row.key !== undefined && keys(row.key)}</td>${costs(row)}`;
+const caller = (row) => html`
+  ${who(row)}<td class="grow">${REPORTS[row.call] ?? row.call} ${row.key !== undefined && keys(row.key)}</td>${costs(row)}
+`;
 
 /** @param {Row} row */
 const prefix = (row) => html`<td class="grow">${keys(row.key ?? '')}</td>${costs(row)}`;

@@ -1,19 +1,21 @@
-// Prefixes with the most keys and the most bytes. They are measured once, and again on request.
+// Prefixes with the most keys and the most bytes. They are measured once, and again on request or after an outage.
 
-import { address, get } from '../core/api.js';
-import { useLoad } from '../core/load.js';
-import { html, useState } from '../core/preact.js';
+import { address, get, hasStatus } from '../core/api.js';
+import { useLoad, useTick } from '../core/load.js';
+import { html, useRef, useState } from '../core/preact.js';
 import { link } from '../core/route.js';
 import { readsAll, useApp } from '../core/session.js';
-import { number, size } from '../core/units.js';
+import { localTime, number, size } from '../core/units.js';
 import { Card } from '../parts/layout.js';
 import { Empty, loaded, Restricted } from '../parts/states.js';
 import { Name } from '../parts/text.js';
 
 /** @import {Bytes} from '../core/bytes.js' */
 /** @typedef {{key: Bytes, keys?: number, bytes?: number, history_bytes?: number, prefix?: boolean}} Prefix */
+/** @typedef {{complete: boolean, prefixes: Prefix[], largest?: Prefix[], time: string}} Measurement */
 
 const SHOWN = 8;
+const RETRY_MILLIS = 5000;
 
 /** @param {Prefix} prefix */
 function sizeText({ bytes = 0, history_bytes: history }) {
@@ -44,9 +46,13 @@ function Ranking({ title, prefixes, by }) {
 
 export function Usage() {
   const [full, setFull] = useState(false);
-  /** @param {AbortSignal} signal @returns {Promise<{complete: boolean, prefixes: Prefix[], largest?: Prefix[]}>} */
-  const read = (signal) => get(address('usage/', '', { full }), signal);
-  const load = useLoad(read, [full]);
+  /** @param {AbortSignal} signal @returns {Promise<Measurement>} */
+  const read = async (signal) => ({ ...(await get(address('usage/', '', { full }), signal)), time: new Date().toISOString() });
+  const tick = useTick(RETRY_MILLIS);
+  const retry = useRef({ failed: false, tick }).current;
+  if (retry.failed) retry.tick = tick;
+  const load = useLoad(read, [full], retry.tick);
+  retry.failed = [0, 502, 503, 504].some((status) => hasStatus(load.error, status));
   const none = readsAll(useApp().session) ? 'No prefixes' : 'No prefixes that you may read';
   const action =
     load.data && !load.data.largest
@@ -54,7 +60,7 @@ export function Usage() {
       : html`<button onClick=${load.reload}>Measure again</button>`;
   return html`
     <${Card} title="Largest prefixes" actions=${action}>
-      ${loaded(load, ({ complete, prefixes, largest }) =>
+      ${loaded(load, ({ complete, prefixes, largest, time }) =>
         prefixes.length === 0 && largest?.length === 0
           ? html`<${Empty} icon="folder" title=${none}>Keys with a common beginning will show up here.<//>`
           : html`
@@ -63,6 +69,7 @@ export function Usage() {
                 <${Ranking} title="Most bytes" prefixes=${largest ?? prefixes} by="bytes" />
               </div>
               <div class="card-foot muted">
+                Measured at ${localTime(time)}.${' '}
                 ${largest
                   ? 'Sizes include the history, and are before compression.'
                   : 'This store is large, so sizes are estimates without the history. “Measure everything” reads all of it.'}

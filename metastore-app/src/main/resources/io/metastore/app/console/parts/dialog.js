@@ -1,14 +1,19 @@
 // Modal dialog with a form, for everything that changes the store.
 
 import { useAction } from '../core/load.js';
-import { html, useEffect, useId, useLayoutEffect, useRef } from '../core/preact.js';
+import { html, useEffect, useId, useLayoutEffect, useRef, useState } from '../core/preact.js';
 import { submitted } from './layout.js';
-import { Failure } from './states.js';
+import { Failure, Notice } from './states.js';
 
 /** @import {View} from '../core/preact.js' */
 
 /** Fields of the forms that were neither sent nor cancelled. @type {Map<string, {value: string, checked: boolean}[]>} */
 const unsent = new Map();
+/** Time after which the user may leave a change whose answer has not come. */
+const PATIENCE_MILLIS = 10_000;
+
+/** Forgets the fields of all forms. */
+export const dropForms = () => unsent.clear();
 
 /**
  * Keeps what is typed into a dialog, except passwords, for the next time that the dialog opens.
@@ -45,6 +50,16 @@ export function Dialog({ form: formId, title, confirm, onConfirm, onClose, dange
   const id = useId();
   const { busy, error, run } = useAction();
   useEffect(() => element.current?.showModal(), []);
+  const [overdue, setOverdue] = useState(false);
+  useEffect(() => {
+    setOverdue(false);
+    const timer = busy ? setTimeout(() => setOverdue(true), PATIENCE_MILLIS) : undefined;
+    return () => clearTimeout(timer);
+  }, [busy]);
+  // A request that is under way cannot be taken back.
+  const locked = busy && !overdue;
+  const stay = (/** @type {Event & {key?: string}} */ event) =>
+    locked && (event.type === 'cancel' || event.key === 'Escape') && event.preventDefault();
   const keep = useKeptFields(element, formId);
   function close() {
     unsent.delete(formId ?? '');
@@ -55,12 +70,17 @@ export function Dialog({ form: formId, title, confirm, onConfirm, onClose, dange
     (form) => confirm && run(async () => (await onConfirm(form)) === false || close()),
   );
   return html`
-    <dialog ref=${element} class=${wide ? 'wide' : undefined} aria-labelledby=${id} onClose=${onClose}>
+    <dialog ref=${element} class=${wide ? 'wide' : undefined} aria-labelledby=${id} onClose=${onClose}
+      onCancel=${stay} onKeyDown=${stay}>
       <form onSubmit=${submit} onInput=${keep}>
         <h2 id=${id}>${title}</h2>
-        <div class="stack">${children}<${Failure} error=${error} /></div>
+        <div class="stack">
+          ${children}<${Failure} error=${error} />
+          ${busy && overdue &&
+          html`<${Notice} tone="warning" title="No answer yet">The change may still be made if you close this.<//>`}
+        </div>
         <div class="actions">
-          <button type="button" onClick=${close}>Cancel</button>
+          <button type="button" disabled=${locked} onClick=${close}>${busy && overdue ? 'Close' : 'Cancel'}</button>
           ${confirm &&
           html`<button class=${danger ? 'danger solid' : 'primary'} aria-disabled=${busy}>
             ${busy ? 'Working…' : confirm}

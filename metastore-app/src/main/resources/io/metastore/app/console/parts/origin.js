@@ -39,7 +39,12 @@ export function OriginCells({ of: { time, user, expired_lease: lease } }) {
 /** Finds a typed revision or time. @param {string} text @returns {Promise<{revision: number, time?: string}>} */
 async function find(text) {
   const revision = revisionOf(text.trim());
-  return revision ? { revision } : get(address('revision', '', { at: fromText(text), zone: ZONE }));
+  if (revision) return { revision };
+  return get(address('revision', '', { at: fromText(text), zone: ZONE })).catch((refusal) => {
+    // The member writes times in UTC.
+    refusal.message = refusal.message.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, localTime);
+    throw refusal;
+  });
 }
 
 /** Forms above the history of a key or a prefix. @param {{of: Place, place: Place}} props */

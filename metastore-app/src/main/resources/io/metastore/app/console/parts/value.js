@@ -1,7 +1,7 @@
 // Viewer of a value as text, JSON, YAML or hex.
 
-import { toArray, toLenientText, toText } from '../core/bytes.js';
-import { hexDump, looksLikeYaml, parseJson, toJson, toYaml } from '../core/formats.js';
+import { fromText, toArray, toLenientText, toText } from '../core/bytes.js';
+import { hexDump, looksLikeYaml, notate, parseJson, toJson, toYaml } from '../core/formats.js';
 import { html, useMemo, useState } from '../core/preact.js';
 import { escaped } from './text.js';
 
@@ -67,18 +67,27 @@ export function Value({ value }) {
   const [whole, setWhole] = useState(false);
   const { tree, formats, usual } = useMemo(() => inspect(value), [value]);
   const format = formats.includes(chosen) ? chosen : usual;
-  const { cut, content } = useMemo(() => layOut(value, tree, format, whole), [value, format, whole]);
+  // Lines that all end in CRLF are shown without escapes, and copied with their endings.
+  const typed = useMemo(() => (value.includes('\r') ? notate(value) : undefined), [value]);
+  const lines = typed?.notation === 'crlf' && (format === 'Text' || (format === 'YAML' && tree === undefined)) && typed.text;
+  const { cut, content } = useMemo(() => layOut(lines ? fromText(lines) : value, tree, format, whole), [value, format, whole]);
+  function copy(/** @type {ClipboardEvent} */ event) {
+    if (!lines) return;
+    event.clipboardData?.setData('text/plain', String(getSelection()).replace(/\r?\n/g, '\r\n'));
+    event.preventDefault();
+  }
   const choice = (/** @type {string} */ name) =>
     html`<button aria-pressed=${name === format} onClick=${() => choose(name)}>${name}</button>`;
   return html`
     <div class="value">
       <div class="value-bar">
         <div class="choices" role="group" aria-label="Format">${formats.map(choice)}</div>
+        ${lines && html`<span class="muted">CRLF line endings</span>`}
         <button class="quiet" onClick=${() => download(value)}>Download</button>
       </div>
       ${value === ''
         ? html`<p class="loading">The value is empty.</p>`
-        : html`<pre class=${format === 'Hex' ? 'rows' : undefined} tabindex="0">${content}</pre>`}
+        : html`<pre class=${format === 'Hex' ? 'rows' : undefined} tabindex="0" onCopy=${copy}>${content}</pre>`}
       ${cut &&
       html`<div class="value-bar">
         <span class="muted">This is the beginning of a long value.</span>

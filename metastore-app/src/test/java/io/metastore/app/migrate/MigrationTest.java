@@ -68,6 +68,7 @@ final class MigrationTest {
   private ManagedChannel old;
   private ManagedChannel copy;
   private Runnable beforeFence = () -> {};
+  private Runnable afterPiece = () -> {};
 
   private final MigrationProgress progress =
       new MigrationProgress() {
@@ -83,7 +84,9 @@ final class MigrationTest {
         public void lag(long revision, long newest) {}
 
         @Override
-        public void copied(long versions) {}
+        public void copied(long versions) {
+          afterPiece.run();
+        }
       };
 
   @BeforeEach
@@ -340,6 +343,16 @@ final class MigrationTest {
 
   @Test
   void usersMoveWithTheirPasswords() throws Exception {
+    closeSource();
+    try (Migration migration = migrationAsRoot()) {
+      assertTrue(migration.verify(), steps::toString);
+      assertTrue(migration.cutOver(true, LEASE_TIME), steps::toString);
+    }
+    assertTrue(isTargetClosed());
+    assertThrows(StatusRuntimeException.class, () -> put(copy, "a"));
+  }
+
+  private void closeSource() {
     AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(old);
     var unusedUser =
         auth.userAdd(AuthUserAddRequest.newBuilder().setName("root").setPassword("secret").build());
@@ -347,16 +360,61 @@ final class MigrationTest {
         auth.userGrantRole(
             AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
     var unusedSwitch = auth.authEnable(AuthEnableRequest.getDefaultInstance());
-    ConnectOptions from = options(source.port()).asUser("root", "secret");
-    ConnectOptions to = options(target.port()).asUser("root", "secret");
-    try (Migration migration = migration(from, to)) {
+  }
+
+  private boolean isTargetClosed() {
+    return AuthGrpc.newBlockingStub(copy)
+        .authStatus(AuthStatusRequest.getDefaultInstance())
+        .getEnabled();
+  }
+
+  private Migration migrationAsRoot() throws Exception {
+    return migration(
+        options(source.port()).asUser("root", "secret"),
+        options(target.port()).asUser("root", "secret"));
+  }
+
+  @Test
+  void theTargetIsClosedBeforeItGetsAKey() throws Exception {
+    put(old, "a");
+    closeSource();
+    List<Boolean> closed = new ArrayList<>();
+    afterPiece = () -> closed.add(isTargetClosed());
+    try (Migration migration = migrationAsRoot()) {
       assertTrue(migration.verify(), steps::toString);
-      assertTrue(migration.cutOver(true, LEASE_TIME), steps::toString);
     }
-    assertTrue(
-        AuthGrpc.newBlockingStub(copy)
-            .authStatus(AuthStatusRequest.getDefaultInstance())
-            .getEnabled());
-    assertThrows(StatusRuntimeException.class, () -> put(copy, "a"));
+    assertEquals(Set.of(true), Set.copyOf(closed));
+  }
+
+  @Test
+  void theTargetIsClosedWhenItsSourceIs() throws Exception {
+    put(old, "a");
+    assertTrue(isEqual());
+    closeSource();
+    try (Migration migration = migrationAsRoot()) {
+      assertTrue(migration.verify(), steps::toString);
+    }
+    assertTrue(isTargetClosed());
+  }
+
+  @Test
+  void aRunningCopyClosesTheTargetToo() throws Exception {
+    put(old, "a");
+    assertTrue(isEqual());
+    closeSource();
+    try (Migration migration = migrationAsRoot();
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Future<?> following =
+          threads.submit(
+              () -> {
+                migration.follow();
+                return true;
+              });
+      try {
+        Await.until("the target is closed", this::isTargetClosed);
+      } finally {
+        following.cancel(true);
+      }
+    }
   }
 }

@@ -76,10 +76,11 @@ final class FirstCopy {
       if (!continues(header)) {
         clearOrExplain(header);
       }
+      // Before the first key, so that an interrupted copy is as closed as its source.
+      replaceUsers(header);
       SnapshotPieces pieces = new SnapshotPieces(mirror, progress);
       snapshot.contents().copyTo(pieces);
       pieces.flush();
-      replaceUsers(header);
       mirror.add(
           MirrorPiece.newBuilder()
               .setRevision(header.getRevision())

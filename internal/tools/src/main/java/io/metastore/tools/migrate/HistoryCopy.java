@@ -36,15 +36,22 @@ final class HistoryCopy {
   private final RemoteCluster source;
   private final Mirror mirror;
   private final LeaseCopy leases;
+  private final UserCopy users;
   private final MigrationProgress progress;
   private long nextLag = System.nanoTime();
   private long nextLeases = System.nanoTime();
   private long nextCompaction = System.nanoTime() + COMPACTION_NANOS;
 
-  HistoryCopy(RemoteCluster source, Mirror mirror, LeaseCopy leases, MigrationProgress progress) {
+  HistoryCopy(
+      RemoteCluster source,
+      Mirror mirror,
+      LeaseCopy leases,
+      UserCopy users,
+      MigrationProgress progress) {
     this.source = source;
     this.mirror = mirror;
     this.leases = leases;
+    this.users = users;
     this.progress = progress;
   }
 
@@ -175,6 +182,7 @@ final class HistoryCopy {
 
   /** Copies what a watch does not show, if it is time for that. */
   private void copyRest() throws IOException, InterruptedException {
+    users.update();
     long now = System.nanoTime();
     if (now - nextLeases >= 0) {
       leases.update();

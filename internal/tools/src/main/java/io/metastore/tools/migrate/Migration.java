@@ -5,15 +5,10 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.client.ClusterException;
 import io.metastore.client.RemoteCluster;
 import io.metastore.client.RemoteSnapshot;
-import io.metastore.core.message.AuthRoleListRequest;
-import io.metastore.core.message.AuthStatusRequest;
-import io.metastore.core.message.AuthStatusResponse;
-import io.metastore.core.message.AuthUserListRequest;
 import io.metastore.core.message.HashKVResponse;
 import io.metastore.core.message.MirrorCommand;
 import io.metastore.core.message.MirrorEnd;
 import io.metastore.core.message.MirrorPhase;
-import io.metastore.protocol.Call;
 import io.metastore.protocol.EtcdHash;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,6 +30,7 @@ public final class Migration implements AutoCloseable {
   private final RemoteCluster source;
   private final Mirror mirror;
   private final LeaseCopy leases;
+  private final UserCopy users;
   private final HistoryCopy history;
   private final FirstCopy snapshot;
   private final MigrationProgress progress;
@@ -46,7 +42,8 @@ public final class Migration implements AutoCloseable {
     this.snapshot = snapshot;
     this.progress = progress;
     leases = new LeaseCopy(source, mirror);
-    history = new HistoryCopy(source, mirror, leases, progress);
+    users = new UserCopy(source, mirror.cluster(), snapshot);
+    history = new HistoryCopy(source, mirror, leases, users, progress);
   }
 
   /**
@@ -91,6 +88,7 @@ public final class Migration implements AutoCloseable {
     if (!mirror.state().getCopied()) {
       snapshot.copy();
     }
+    users.update();
     while (!history.copyUntil(revision)) {
       snapshot.copy();
     }
@@ -179,9 +177,7 @@ public final class Migration implements AutoCloseable {
     copyUntil(fence.raise());
     history.compact();
     leases.finish(leaseTime);
-    if (haveUsersChanged()) {
-      snapshot.copyUsers();
-    }
+    users.finish();
     if (verified && !isEqualBehindFence()) {
       fence.lift();
       progress.step("The source takes changes again. The new cluster was not cut over.");
@@ -233,29 +229,6 @@ public final class Migration implements AutoCloseable {
             .map(Object::toString)
             .collect(Collectors.joining(","))
         + " now.";
-  }
-
-  /** Returns true if the new cluster may have other users or roles than the source. */
-  private boolean haveUsersChanged() throws IOException, InterruptedException {
-    try {
-      AuthStatusResponse theirs = authStatus(source);
-      AuthStatusResponse ours = authStatus(mirror.cluster());
-      return theirs.getEnabled() != ours.getEnabled()
-          || theirs.getAuthRevision() != ours.getAuthRevision();
-    } catch (ClusterException e) {
-      // etcd 3.4 does not tell. Without users and roles nothing can have changed.
-      return hasUsers(source) || hasUsers(mirror.cluster());
-    }
-  }
-
-  private static AuthStatusResponse authStatus(RemoteCluster cluster)
-      throws IOException, InterruptedException {
-    return cluster.call(Call.AUTH_STATUS, AuthStatusRequest.getDefaultInstance());
-  }
-
-  private static boolean hasUsers(RemoteCluster cluster) throws IOException, InterruptedException {
-    return cluster.call(Call.USERS, AuthUserListRequest.getDefaultInstance()).getUsersCount() > 0
-        || cluster.call(Call.ROLES, AuthRoleListRequest.getDefaultInstance()).getRolesCount() > 0;
   }
 
   /**

@@ -81,7 +81,7 @@ record NodeStart(
     try {
       RaftNode node = new RaftNode(start);
       node.run(new ClusterProbe(start.stranger), start.closing);
-      DirectoryAccess.warnIfOpen(start.directory.path());
+      DirectoryAccess.closeToOthers(start.directory.path());
       return node;
     } catch (IOException | RuntimeException | StartException | InterruptedException | Error e) {
       start.directory.abandon();

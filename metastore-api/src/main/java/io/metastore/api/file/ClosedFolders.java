@@ -84,6 +84,14 @@ public final class ClosedFolders {
     }
   }
 
+  /** Takes all rights from users outside the group, if this process is allowed to. */
+  public static void closeToOthers(Path folder) throws IOException {
+    UnixFile own = UnixFile.of(folder).orElse(null);
+    if (own != null) {
+      setMode(folder, own.mode() & ~07);
+    }
+  }
+
   /**
    * Lets the group read a private file, if its folder has the setgid bit and the group reads it.
    */

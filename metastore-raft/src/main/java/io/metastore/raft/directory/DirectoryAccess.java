@@ -1,5 +1,6 @@
 package io.metastore.raft.directory;
 
+import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.file.ShellWords;
 import io.metastore.api.file.UnixFile;
 import io.metastore.protocol.logging.LogLine;
@@ -201,43 +202,39 @@ public final class DirectoryAccess {
     }
   }
 
-  /** Warns if other users can look into the directory of a member, or into its log. */
-  public static void warnIfOpen(Path directory) {
+  /**
+   * Closes the folders with values, and the log, where other users can look into them. The data
+   * directory itself keeps its mode, because it may have other files. Warns of what stays open.
+   */
+  public static void closeToOthers(Path directory) {
     try {
-      closingCommand(directory)
-          .ifPresent(
-              command ->
-                  LogLine.warn(LOG)
-                      .log(
-                          "the data directory or the Raft log is open to all users of this machine;"
-                              + " to close it, run: {}",
-                          command));
+      for (Path folder : openFolders(directory)) {
+        ClosedFolders.closeToOthers(folder);
+      }
+      List<Path> open = openFolders(directory);
+      if (!open.isEmpty()) {
+        LogLine.warn(LOG)
+            .log(
+                "the data or the Raft log is open to all users of this machine, and this process"
+                    + " cannot close it; run: chmod o-rwx {}",
+                words(open));
+      }
     } catch (IOException e) {
       LOG.debug("the permissions of the data directory cannot be read", e);
     }
   }
 
-  /** Returns the command that closes all that is open; empty if nothing is. */
-  static Optional<String> closingCommand(Path directory) throws IOException {
+  /** Returns the folders with values that other users can reach. */
+  static List<Path> openFolders(Path directory) throws IOException {
     Path real = directory.toRealPath();
-    List<Path> open = new ArrayList<>();
-    UnixFile top = UnixFile.of(real).filter(UnixFile::isOpen).orElse(null);
-    Path log = real.resolve(DataDirectory.LOG).toRealPath();
-    if (top != null) {
-      MemberFiles.withValues(real).stream().filter(DirectoryAccess::isOpen).forEach(open::add);
-      if (log.startsWith(real) && isOpen(log) && isOpen(log.resolveSibling(""))) {
-        open.add(log);
-      }
-      // The root of a volume belongs to another user, or is shared on purpose.
-      boolean closable = isOurs(real) && !top.isSticky();
-      if (closable && (!open.isEmpty() || !top.passesGroupOn())) {
-        open = new ArrayList<>(List.of(real));
-      }
-    }
-    if (!log.startsWith(real) && isOpen(log) && isOpen(log.resolveSibling(""))) {
-      open.add(log);
-    }
-    return open.isEmpty() ? Optional.empty() : Optional.of("chmod o-rwx " + words(open));
+    List<Path> folders = new ArrayList<>(MemberFiles.withValues(real));
+    folders.add(real.resolve(DataDirectory.LOG).toRealPath());
+    return folders.stream()
+        .filter(folder -> !Files.isSymbolicLink(folder))
+        .filter(folder -> isOpen(folder) && isOpen(folder.resolveSibling("")))
+        .filter(folder -> !folder.startsWith(real) || isOpen(real))
+        .distinct()
+        .toList();
   }
 
   private static boolean isOpen(Path folder) {

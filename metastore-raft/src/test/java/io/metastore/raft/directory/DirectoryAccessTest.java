@@ -2,11 +2,13 @@ package io.metastore.raft.directory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.metastore.api.Metastore;
 import io.metastore.api.file.ClosedFolders;
 import io.metastore.raft.options.RaftLogOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -45,7 +47,7 @@ final class DirectoryAccessTest {
     // The umask may take more away from a folder that inherits the setgid bit.
     assertEquals(log, mode(data.resolve("log")).replace("2700", "2750"));
     assertEquals('0', mode(data.resolve("identity")).charAt(2));
-    assertEquals(Optional.empty(), DirectoryAccess.closingCommand(data));
+    assertEquals(List.of(), DirectoryAccess.openFolders(data));
   }
 
   @Test
@@ -68,23 +70,28 @@ final class DirectoryAccessTest {
   }
 
   @Test
-  void theCommandClosesWhatIsOpen() throws Exception {
+  void aStartClosesTheFoldersOfAnOpenDirectory() throws Exception {
+    Metastore.embedded(temp).withStorage("memory").open().close();
+    Path log = chmod(chmod(temp, "755").resolve("log"), "755");
+    Metastore.embedded(temp).withStorage("memory").open().close();
+    assertEquals("750", mode(log));
+  }
+
+  @Test
+  void openFoldersAreClosedAndNothingElse() throws Exception {
     Path real = temp.toRealPath();
     Path data = real.resolve("it's data");
     Path wal = real.resolve("wal");
     DataDirectory.open(data, new RaftLogOptions(Optional.of(wal), true, true), OWN).close();
     Path store = chmod(Files.createDirectory(data.resolve("store")), "755");
-    assertEquals(Optional.empty(), DirectoryAccess.closingCommand(data));
+    Path foreign = chmod(Files.createDirectory(data.resolve("notes")), "755");
+    DirectoryAccess.closeToOthers(data);
+    assertEquals("755", mode(store), "a closed directory hides it");
 
     chmod(data, "755");
-    chmod(chmod(wal, "755").resolve("2"), "755");
-    String quoted = "chmod o-rwx '" + real + "/it'\\''s data";
-    assertEquals(Optional.of(quoted + "' " + wal + "/2"), DirectoryAccess.closingCommand(data));
-
-    chmod(wal, "750");
-    chmod(data, "1777");
-    assertEquals(Optional.of(quoted + "/store'"), DirectoryAccess.closingCommand(data));
-    chmod(store, "750");
-    assertEquals(Optional.empty(), DirectoryAccess.closingCommand(data));
+    Path log = chmod(chmod(wal, "755").resolve("2"), "2775");
+    DirectoryAccess.closeToOthers(data);
+    assertEquals(List.of("750", "2770"), List.of(mode(store), mode(log)));
+    assertEquals(List.of("755", "755", "755"), List.of(mode(data), mode(wal), mode(foreign)));
   }
 }

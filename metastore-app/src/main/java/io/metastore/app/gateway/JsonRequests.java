@@ -7,8 +7,11 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.metastore.core.message.Compare;
+import io.metastore.core.message.TxnRequest;
 import io.metastore.core.txn.NestingLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,12 +20,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reader of the requests in a body: JSON objects, one after the other. Fields may have the name of
- * the proto file or its form in camel case. Unknown fields are ignored, as in etcd; a field that is
- * there twice is an error. To be used by one thread at a time.
+ * the proto file or its form in camel case. Unknown fields are ignored, as in etcd, unless that
+ * changes the conditions or branches of a transaction. A field that is there twice is an error. To
+ * be used by one thread at a time.
  */
 public final class JsonRequests<Q extends Message> implements AutoCloseable {
   /** Arrays are levels of JSON too, so there are fewer than two levels for each message. */
@@ -111,10 +116,16 @@ public final class JsonRequests<Q extends Message> implements AutoCloseable {
         FIELDS.computeIfAbsent(message.getDescriptorForType(), JsonRequests::names);
     BitSet seen = new BitSet();
     while (json.nextToken() == JsonToken.FIELD_NAME) {
-      FieldDescriptor field = fields.get(json.currentName());
+      String name = json.currentName();
+      FieldDescriptor field = fields.get(name);
       JsonToken value = json.nextToken();
       if (field == null) {
         json.skipChildren();
+        if (value == JsonToken.START_ARRAY && message instanceof TxnRequest.Builder) {
+          // Without its conditions, or without a branch, the transaction would still succeed.
+          throw new MalformedException(
+              "a transaction has no list %s, only compare, success and failure".formatted(name));
+        }
       } else if (value != JsonToken.VALUE_NULL) {
         if (seen.get(field.getIndex())) {
           throw new MalformedException(
@@ -167,7 +178,16 @@ public final class JsonRequests<Q extends Message> implements AutoCloseable {
   private @Nullable Object value(Message.Builder message, FieldDescriptor field, int depth)
       throws IOException, MalformedException {
     if (field.getJavaType() != FieldDescriptor.JavaType.MESSAGE) {
-      return JsonValues.read(json, field);
+      Object value = JsonValues.read(json, field);
+      if (value == null && message instanceof Compare.Builder) {
+        // The default would be another condition.
+        throw JsonValues.refusal(
+            field,
+            field.getEnumType().getValues().stream()
+                .map(EnumValueDescriptor::getName)
+                .collect(Collectors.joining(", ", "one of ", "")));
+      }
+      return value;
     }
     if (json.currentToken() != JsonToken.START_OBJECT) {
       throw JsonValues.refusal(field, "an object");

@@ -151,6 +151,18 @@ final class JsonRequestsTest {
   }
 
   @Test
+  void aMisspeltConditionIsRefused() throws Exception {
+    TxnRequest txn = TxnRequest.getDefaultInstance();
+    assertEquals(
+        "a transaction has no list compares, only compare, success and failure",
+        refusal(txn, "{\"compares\":[{}],\"success\":[]}"));
+    assertEquals(
+        "field result must be one of EQUAL, GREATER, LESS, NOT_EQUAL",
+        refusal(txn, "{\"compare\":[{\"result\":\"greater\"}]}"));
+    assertEquals(txn, read(txn, "{\"retry\":null,\"timeout\":5}"));
+  }
+
+  @Test
   void aFieldMustNotBeThereTwice() {
     assertEquals(
         "invalid JSON: field range_end is there twice",

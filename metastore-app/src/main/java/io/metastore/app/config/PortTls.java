@@ -96,6 +96,17 @@ public record PortTls(Optional<TlsOptions> options, Optional<Duration> autoValid
                     + ", because certificates are not checked without it");
       }
     }
+    // Without a file the JDK's authorities count, which give a certificate to everybody.
+    if (both
+        && authorities.isEmpty()
+        && found.get(flags.names).isEmpty()
+        && found.get(flags.hosts).isEmpty()) {
+      throw found
+          .value(flags.required)
+          .refuse(
+              "would let in everybody who has a certificate of a public CA; list who may come in %s, or name your CA in %s"
+                  .formatted(flags.hosts.flag(), flags.authorities.flag()));
+    }
     Verified withoutAuthorities = auto ? Verified.NONE : Verified.SERVER;
     return new TrustOptions(
         both ? Verified.BOTH : withoutAuthorities,

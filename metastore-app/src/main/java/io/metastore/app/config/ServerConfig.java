@@ -175,6 +175,7 @@ public record ServerConfig(
       throws ConfigException {
     Resolution found = Resolution.of(flags, environment, dialect);
     ServerConfig config = of(found, environment, dialect, true);
+    LostSettings.check(found, config.member().namedDirectory(), dialect);
     MissingAutoCluster.check(found, config.member().namedDirectory());
     StrayValues.requireNoDataBeside(found, config.member().namedDirectory(), dialect);
     return config;

@@ -133,7 +133,7 @@ public final class EtcdDirectory implements Closeable {
       if (!tail.isInDatabase(database.leaseIds())) {
         throw new BackupException(
             ("etcd's WAL has entries that %s lacks (%d to %d), which may be acknowledged writes:"
-                    + " start etcd once more, run etcdctl snapshot save, and restore that file. %s")
+                    + " start etcd once more, run etcdctl snapshot save, and restore that file with --keep-revision. %s")
                 .formatted(file, applied + 1, tail.lastIndex(), withoutWal(file)));
       }
       return database;

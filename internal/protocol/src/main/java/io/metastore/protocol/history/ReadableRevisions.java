@@ -36,7 +36,7 @@ record ReadableRevisions(Metastore store, Bytes key) {
       var unused = watch.poll(ANSWER_MAX);
       return switch (watch.outcome().orElseThrow(() -> MetastoreException.of(ErrorCode.TIMEOUT))) {
         case WatchOutcome.Compacted compacted -> compacted.revision();
-        case WatchOutcome.Closed closed -> throw MetastoreException.of(ErrorCode.STOPPED);
+        case WatchOutcome.Closed unusedClosed -> throw MetastoreException.of(ErrorCode.STOPPED);
         case WatchOutcome.Failed failed -> throw failed.cause();
       };
     }

@@ -1,4 +1,4 @@
-package io.metastore.raft.embedded;
+package io.metastore.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

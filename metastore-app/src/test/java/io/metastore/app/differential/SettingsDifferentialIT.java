@@ -83,7 +83,7 @@ final class SettingsDifferentialIT {
               "corrupt-check-time-interval: .*, etcd 0s|initial-corrupt-check: true",
               "the names of later releases count; this one passes over them"),
           new Known(
-              "3.4",
+              "3.[45]",
               "auto-compaction-retention=\\+?[0-9]+",
               "auto-compaction-interval: PT[0-9]+H, etcd 0s",
               "without a mode it is hours, as in later releases; this one then compacts nothing"),

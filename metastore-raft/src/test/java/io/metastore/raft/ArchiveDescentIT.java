@@ -38,10 +38,14 @@ class ArchiveDescentIT {
 
   private TestCluster cluster(String name, String engine) throws IOException {
     TestCluster cluster = new TestCluster(temp.resolve(name), engine);
-    Duration day = Duration.ofDays(1);
-    cluster.archiveTo(new ArchiveOptions(archive, day, Duration.ofSeconds(1), day));
+    cluster.archiveTo(options());
     cluster.reserve("n1");
     return cluster;
+  }
+
+  private ArchiveOptions options() {
+    Duration day = Duration.ofDays(1);
+    return new ArchiveOptions(archive, day, Duration.ofSeconds(1), day);
   }
 
   private static long startAndPut(TestCluster cluster) throws Exception {
@@ -177,6 +181,12 @@ class ArchiveDescentIT {
       SeriesSummary lost = awaitChosen(startAndPut(cluster));
       cluster.stop("n1");
       FileTrees.delete(cluster.data("n1"));
+      // The member begins empty only without its archive.
+      cluster.archiveNowhere();
+      cluster.start("n1");
+      cluster.awaitReady();
+      cluster.stop("n1");
+      cluster.archiveTo(options());
       cluster.start("n1");
       awaitAlarm(cluster, true);
       assertEquals(lost.series(), awaitChosen(lost.revision()).series());

@@ -131,8 +131,12 @@ class RaftArchiveIT {
   @Test
   void anArchiveThatCannotBeWrittenHoldsNothingUpAndIsWrittenLater() throws Exception {
     try (TestCluster cluster = new TestCluster(temp.resolve("cluster"), "memory")) {
-      cluster.archiveTo(options);
       cluster.reserve("n1");
+      // A first start needs backups that can be read.
+      cluster.start("n1");
+      cluster.awaitReady();
+      cluster.stop("n1");
+      cluster.archiveTo(options);
       cluster.start("n1");
       cluster.awaitReady();
       Figures figures = cluster.figures("n1");

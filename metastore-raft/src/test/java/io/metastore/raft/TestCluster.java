@@ -144,6 +144,11 @@ public final class TestCluster implements AutoCloseable {
     maintenance = MaintenanceOptions.none().withArchive(archive);
   }
 
+  /** Makes all members that start from now on write no archive. */
+  void archiveNowhere() {
+    maintenance = MaintenanceOptions.none();
+  }
+
   /** Chooses the peer URL of a new member. */
   URI reserve(String name) throws IOException {
     ports.put(name, FreePorts.next());

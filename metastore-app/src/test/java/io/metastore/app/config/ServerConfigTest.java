@@ -63,6 +63,14 @@ final class ServerConfigTest {
   }
 
   @Test
+  void onlyUnderTheNameEtcdAMajorityFoundsACluster() throws Exception {
+    for (Dialect dialect : Dialect.values()) {
+      var entry = ServerConfig.of(Map.of(), Map.of(), dialect).cluster().entry();
+      assertEquals(dialect != Dialect.ETCD, entry.foundsOnlyWithAll(), dialect::name);
+    }
+  }
+
+  @Test
   void aReplicaNeedsOtherMembersAndCreatesNoCluster() throws Exception {
     String voters = "initial-cluster=n1=http://127.0.0.1:1";
     ClusterOptions cluster = config(Map.of(), "replica=true", "name=r", voters).cluster();

@@ -12,20 +12,16 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 /** Invariants of automatic membership (ADR 80). Thread-safe. */
 final class InstanceInvariants {
   private final Trace trace;
-  private final int wanted;
+  private final InstancePlan plan;
   private final AtomicLong cluster = new AtomicLong();
   // These two have the ids of Ratis.
   private final Set<String> stopped = ConcurrentHashMap.newKeySet();
   private final Map<String, Promises> promises = new ConcurrentHashMap<>();
 
-  /**
-   * Creates the invariants of one schedule.
-   *
-   * @param wanted number of voters; 0 for a fixed list of members
-   */
-  InstanceInvariants(Trace trace, int wanted) {
+  /** Creates the invariants of one schedule. */
+  InstanceInvariants(Trace trace, InstancePlan plan) {
     this.trace = trace;
-    this.wanted = wanted;
+    this.plan = plan;
   }
 
   Promises promises(String id, String name) {
@@ -55,7 +51,13 @@ final class InstanceInvariants {
 
   /** Called for a configuration in any log. A member that stops may take a silent one with it. */
   void configured(RaftConfigurationProto entry, Voters voters) {
-    int kept = Math.min(wanted, entry.getOldPeersCount());
+    if (plan.isOn()
+        && !plan.mayShrink()
+        && entry.getOldPeersCount() >= 3
+        && entry.getPeersCount() < 3) {
+      trace.violation(Invariant.THREE_VOTERS_KEPT, "the voters are " + voters);
+    }
+    int kept = Math.min(plan.voters(), entry.getOldPeersCount());
     // Three voters survive as many failures as four.
     if (entry.getPeersCount() < (kept == 4 ? 3 : kept)
         && Stream.concat(entry.getOldPeersList().stream(), entry.getOldListenersList().stream())

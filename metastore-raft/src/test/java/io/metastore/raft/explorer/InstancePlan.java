@@ -11,9 +11,10 @@ import java.util.List;
  * @param voters wanted number of voters; 0 for a fixed list of members
  * @param founders number of instances that must meet to found a cluster
  * @param orderlyStops false if no instance stops in order, so that nothing excuses fewer voters
+ * @param mayShrink true if min-voters is 1, and false if it is not set
  */
-record InstancePlan(int voters, int founders, boolean orderlyStops) {
-  static final InstancePlan NONE = new InstancePlan(0, 0, false);
+record InstancePlan(int voters, int founders, boolean orderlyStops, boolean mayShrink) {
+  static final InstancePlan NONE = new InstancePlan(0, 0, false, false);
   static final int COUNT_MAX = 6;
   static final Duration REPLACE_AFTER = Plan.ELECTION.multipliedBy(6);
 
@@ -36,7 +37,8 @@ record InstancePlan(int voters, int founders, boolean orderlyStops) {
           Fault.BLOCK);
 
   static InstancePlan of(long seed, Dice dice) {
-    return new InstancePlan(dice.chance(0.8) ? 3 : 5, dice.oneOf(List.of(1, 2, 3)), seed % 3 != 0);
+    return new InstancePlan(
+        dice.chance(0.8) ? 3 : 5, dice.oneOf(List.of(1, 2, 3)), seed % 3 != 0, seed % 3 == 2);
   }
 
   boolean isOn() {
@@ -53,10 +55,11 @@ record InstancePlan(int voters, int founders, boolean orderlyStops) {
   }
 
   AutoCluster settings(Stage stage, List<String> addresses) {
-    return AutoCluster.of("seed-" + stage.plan.seed(), addresses)
-        .withVoters(voters)
-        .withFounders(founders)
-        .withMinVoters(1)
-        .withReplaceAfter(stage.scaled(REPLACE_AFTER));
+    AutoCluster plain =
+        AutoCluster.of("seed-" + stage.plan.seed(), addresses)
+            .withVoters(voters)
+            .withFounders(founders)
+            .withReplaceAfter(stage.scaled(REPLACE_AFTER));
+    return mayShrink ? plain.withMinVoters(1) : plain;
   }
 }

@@ -38,6 +38,7 @@ enum Invariant {
   REBUILD("a member whose store is rebuilt serves again"),
   ONE_CLUSTER("all instances are in one cluster"),
   VOTERS_KEPT("silence alone never takes the voters below their wanted number"),
+  THREE_VOTERS_KEPT("without min-voters, not even a stop takes three voters below three"),
   LIST_SETTLES("in the end the list has just the running instances, with the wanted voters"),
   CATCH_UP("all members have the same data soon after the faults end");
 

@@ -48,7 +48,7 @@ final class Stage {
     this.tempo = tempo;
     this.links = new Links(tempo);
     this.plan = plan;
-    this.instances = new InstanceInvariants(trace, plan.instances().voters());
+    this.instances = new InstanceInvariants(trace, plan.instances());
     this.choices = new Choices(plan.seed(), replayed, trace);
     // The founders elect their first leader before a log has a configuration.
     this.elections =

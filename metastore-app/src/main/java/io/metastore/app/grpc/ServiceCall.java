@@ -22,6 +22,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * clients have not received.
  */
 public final class ServiceCall<Q, R> extends ServerCall<Q, R> {
+  /**
+   * Marks a watch that reports progress only after a read barrier, and ends if none passes. So it
+   * does not outlast a member that is cut off, or whose store stands still.
+   */
+  public static final Attributes.Key<Boolean> CONFIRMS_PROGRESS =
+      Attributes.Key.create("confirms-progress");
+
   /** Client of a call. It gets the responses one at a time. */
   public interface Receiver<R> {
     /** Takes a response. */

@@ -31,6 +31,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class WatchMethod extends ServedCall<WatchRequest, WatchResponse>
     implements WatchReceiver, TrafficReports.WatchingCall {
+  private static final Status NOT_CURRENT =
+      Status.UNAVAILABLE.withDescription(
+          "this member may lack changes, because it cannot catch up with a leader; resume at"
+              + " another member");
+
   private volatile @Nullable ServedWatchStream stream; // set once, unless the call is refused
   // Takes precedence over the reason with which the stream ends.
   private volatile @Nullable Status refusal;
@@ -62,6 +67,11 @@ final class WatchMethod extends ServedCall<WatchRequest, WatchResponse>
       return;
     }
     meter.received(message);
+    if (message.hasProgressRequest()
+        && call.getAttributes().get(ServiceCall.CONFIRMS_PROGRESS) != null) {
+      requestIfCurrent(message);
+      return;
+    }
     if (!message.hasCreateRequest()) {
       stream().request(message);
       return;
@@ -81,6 +91,28 @@ final class WatchMethod extends ServedCall<WatchRequest, WatchResponse>
                             Failures.cause(failure) instanceof MetastoreException refused
                                 ? refused.code()
                                 : ErrorCode.STOPPED);
+                  }
+                });
+  }
+
+  /** The barrier waits for the request timeout, so an election ends no watch. */
+  private void requestIfCurrent(WatchRequest progress) {
+    var unused =
+        method
+            .callers()
+            .auth()
+            .currentState()
+            .whenComplete(
+                (current, failure) -> {
+                  if (failure == null) {
+                    stream().request(progress);
+                  } else if (Failures.cause(failure) instanceof MetastoreException refused
+                      && refused.code() == ErrorCode.REQUEST_TOO_MANY_REQUESTS) {
+                    // That says nothing about the member. An empty request gets no response.
+                    stream().request(WatchRequest.getDefaultInstance());
+                  } else {
+                    refusal = NOT_CURRENT;
+                    stream().end(ErrorCode.TIMEOUT);
                   }
                 });
   }

@@ -15,6 +15,7 @@ import io.metastore.app.account.CallOrigin;
 import io.metastore.app.audit.AuditedRequest;
 import io.metastore.app.auth.CertificateUser;
 import io.metastore.app.grpc.ServiceCall;
+import io.metastore.app.grpc.stub.WatchGrpc;
 import io.metastore.app.http.Backpressure;
 import io.metastore.app.http.HttpCall;
 import io.metastore.app.http.HttpExchange;
@@ -24,6 +25,8 @@ import io.metastore.app.http.HttpStream;
 import io.metastore.app.http.Outlet;
 import io.metastore.core.fair.Flow;
 import io.metastore.core.message.RangeResponse;
+import io.metastore.core.message.WatchRequest;
+import io.metastore.core.message.WatchResponse;
 import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.task.Failures;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -146,9 +149,22 @@ final class ApiRequest implements HttpListener {
 
   /** Starts a call with any number of requests and responses. */
   <Q, R> ServiceCall<Q, R> open(MethodDescriptor<Q, R> method, ServiceCall.Receiver<R> receiver) {
+    return open(method, receiver, attributes());
+  }
+
+  /** Starts a watch that ends when this member cannot confirm that it is current. */
+  ServiceCall<WatchRequest, WatchResponse> watch(ServiceCall.Receiver<WatchResponse> receiver) {
+    return open(
+        WatchGrpc.getWatchMethod(),
+        receiver,
+        attributes().toBuilder().set(ServiceCall.CONFIRMS_PROGRESS, true).build());
+  }
+
+  private <Q, R> ServiceCall<Q, R> open(
+      MethodDescriptor<Q, R> method, ServiceCall.Receiver<R> receiver, Attributes attributes) {
     ServiceCall<Q, R> call =
         new ServiceCall<>(
-            definition(method.getFullMethodName()), attributes(), exchange.executor(), receiver);
+            definition(method.getFullMethodName()), attributes, exchange.executor(), receiver);
     Metadata headers = metadata();
     exchange
         .executor()

@@ -4,7 +4,6 @@ import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.app.grpc.ServiceCall;
 import io.metastore.app.grpc.stub.KVGrpc;
-import io.metastore.app.grpc.stub.WatchGrpc;
 import io.metastore.app.http.HttpReply;
 import io.metastore.app.http.HttpStream;
 import io.metastore.core.message.Event;
@@ -85,7 +84,7 @@ final class KeyWatch implements ServiceCall.QueueingReceiver<WatchResponse> {
       throw ProblemException.of(ErrorCode.EMPTY_KEY);
     }
     KeyWatch watch = new KeyWatch(request, keys, first(request, parameters));
-    ServiceCall<WatchRequest, WatchResponse> call = request.open(WatchGrpc.getWatchMethod(), watch);
+    ServiceCall<WatchRequest, WatchResponse> call = request.watch(watch);
     watch.call = call;
     request.reply(watch.refusal);
     call.send(watch.create(watch.start));
@@ -250,7 +249,7 @@ final class KeyWatch implements ServiceCall.QueueingReceiver<WatchResponse> {
   /**
    * Asks regularly for the revision up to which everything has been sent. The response keeps the
    * connection open. It also moves the client's position, so that no compaction overtakes a client
-   * whose keys do not change.
+   * whose keys do not change. If the member cannot confirm that it is current, the watch ends.
    */
   private void askForPosition() {
     request.repeat(

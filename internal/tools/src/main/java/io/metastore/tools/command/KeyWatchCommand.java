@@ -1,18 +1,24 @@
 package io.metastore.tools.command;
 
+import io.metastore.api.Bytes;
 import io.metastore.api.KeyValue;
+import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.Range;
 import io.metastore.api.Watch;
 import io.metastore.api.WatchEvent;
 import io.metastore.api.WatchOptions;
 import io.metastore.api.WatchOutcome;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.RefusedException;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.OutputRow;
 import io.metastore.tools.terminal.OutputTable;
 import io.metastore.tools.terminal.SafeText;
 import io.metastore.tools.terminal.TextStyle;
+import java.time.Duration;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,6 +26,12 @@ import picocli.CommandLine.Option;
 /** Command {@code metastore watch}. */
 @Command(name = "watch", description = "Print the changes of a key or a prefix as they happen.")
 final class KeyWatchCommand extends ConnectedCommand {
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+
+  private static final String OUT_OF_TOUCH =
+      "No member confirms that it is current, so changes may be missing. They follow when one"
+          + " does; `metastore status` says more.";
+
   @Mixin private KeySelection selection = new KeySelection();
 
   @Option(
@@ -43,14 +55,41 @@ final class KeyWatchCommand extends ConnectedCommand {
                 WatchOptions.of(selection.keys()).from(revision == 0 ? now + 1 : revision));
         OutputTable table = out().table()) {
       for (long seen = 0; seen < count; seen++) {
-        if (!watch.hasNext()) {
-          throw ended(watch.outcome().orElseThrow());
-        }
-        print(watch.next(), table);
+        print(next(store, watch), table);
         out().flush();
       }
     }
     return 0;
+  }
+
+  /** Waits for the next change. Silence must not pass for unchanged keys, so an outage is told. */
+  private WatchEvent next(Metastore store, Watch watch) {
+    boolean told = false;
+    while (true) {
+      Optional<WatchEvent> event = watch.poll(SILENCE_MAX);
+      if (event.isPresent()) {
+        return event.get();
+      }
+      if (watch.outcome().isPresent()) {
+        throw ended(watch.outcome().get());
+      }
+      boolean inTouch = isInTouch(store);
+      if (inTouch == told) {
+        out().note(inTouch ? "The watch follows the cluster again." : OUT_OF_TOUCH);
+        out().flush();
+      }
+      told = !inTouch;
+    }
+  }
+
+  private boolean isInTouch(Metastore store) {
+    try {
+      Keys first = Keys.one(selection.bytes().isEmpty() ? Bytes.of("\0") : selection.bytes());
+      var unused = store.range(Range.of(first).countOnly());
+      return true;
+    } catch (MetastoreException e) {
+      return e instanceof RefusedException;
+    }
   }
 
   /** Returns the failure for a watch that has ended by itself. */

@@ -3,12 +3,16 @@ package io.metastore.raft;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.core.MetadataStore;
 import io.metastore.core.apply.StateMachine;
+import io.metastore.core.auth.Identity;
 import io.metastore.core.lease.LeaseRenewer;
 import io.metastore.core.message.DiskQuestion;
+import io.metastore.core.message.LeaseKeepAliveRequest;
 import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
+import io.metastore.core.message.UserRenewal;
 import io.metastore.core.task.Failures;
 import io.metastore.core.version.ClusterVersion;
 import io.metastore.protocol.EpochMicros;
@@ -31,9 +35,11 @@ import org.slf4j.LoggerFactory;
 final class PeerService {
   private static final Logger LOG = LoggerFactory.getLogger(PeerService.class);
 
-  /** What answers the guards of other members. */
+  /** What answers the guards of other members, and checks the permissions of their clients. */
   record Checks(
-      DivergenceCheck divergence, Function<DiskQuestion, CompletableFuture<Boolean>> disk) {}
+      DivergenceCheck divergence,
+      Function<DiskQuestion, CompletableFuture<Boolean>> disk,
+      Function<Identity, MetadataStore> clients) {}
 
   private final LeaseRenewer leases;
   private final Membership membership;
@@ -75,6 +81,15 @@ final class PeerService {
         .thenApply(response -> response.build().toByteArray());
   }
 
+  private CompletableFuture<PeerResponse.Builder> renew(UserRenewal renewal, Duration timeout) {
+    return checks
+        .clients()
+        .apply(new Identity(renewal.getUser(), renewal.getAuthRevision(), true))
+        .leaseKeepAlive(
+            LeaseKeepAliveRequest.newBuilder().setID(renewal.getLease()).build(), timeout)
+        .thenApply(renewed -> number(renewed.getTTL()));
+  }
+
   private static ErrorCode code(Throwable failure) {
     Throwable cause = Failures.cause(failure);
     if (cause instanceof MetastoreException refused) {
@@ -88,6 +103,7 @@ final class PeerService {
     Duration timeout = Duration.ofMillis(request.getTimeoutMillis());
     return switch (request.getCallCase()) {
       case LEASE_RENEW -> leases.renew(request.getLeaseRenew(), timeout).thenApply(this::number);
+      case USER_RENEWAL -> renew(request.getUserRenewal(), timeout);
       case LEASE_REMAINING ->
           leases
               .remainingSeconds(request.getLeaseRemaining(), timeout)

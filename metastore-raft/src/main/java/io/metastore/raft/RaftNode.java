@@ -199,7 +199,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner, PeerAuthori
         replication.membership(),
         upkeep.peerSnapshots(),
         stateMachine,
-        new PeerService.Checks(guards.check(), guards.handover()::answer),
+        new PeerService.Checks(guards.check(), guards.handover()::answer, clients.store()::as),
         report);
   }
 

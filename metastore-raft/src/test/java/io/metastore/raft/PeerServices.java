@@ -26,7 +26,12 @@ public final class PeerServices {
             membership,
             snapshots,
             store,
-            new PeerService.Checks(check, disk -> new CompletableFuture<>()),
+            new PeerService.Checks(
+                check,
+                disk -> new CompletableFuture<>(),
+                caller -> {
+                  throw new IllegalStateException("the simulation has no users");
+                }),
             OwnReport.empty())
         ::handle;
   }

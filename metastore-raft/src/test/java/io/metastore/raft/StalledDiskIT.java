@@ -4,6 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.error.ErrorCode;
+import io.metastore.core.auth.Identity;
+import io.metastore.core.message.LeaseGrantRequest;
+import io.metastore.core.message.LeaseKeepAliveRequest;
+import io.metastore.core.message.LeaseKeepAliveResponse;
 import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.raft.ratis.RatisMembership;
 import io.metastore.testkit.network.Link;
@@ -14,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterEach;
@@ -23,6 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** A leader whose disk stalls, while other voters are missing or stall too. */
 @SuppressWarnings("NullAway.Init") // Each test calls start first.
 final class StalledDiskIT {
+  private static final long LEASE_SECONDS = 600;
+
   @TempDir private Path temp;
   private TestCluster cluster;
   private RaftNode leader;
@@ -183,6 +191,40 @@ final class StalledDiskIT {
     } finally {
       gate.release();
     }
+  }
+
+  private long grant() throws Exception {
+    LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).build();
+    return Nodes.get(leader.store().leaseGrant(grant, Nodes.TIMEOUT)).getID();
+  }
+
+  private CompletableFuture<LeaseKeepAliveResponse> renew(
+      Identity caller, long lease, Duration timeout) {
+    var renewal = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
+    return leader.store().as(caller).leaseKeepAlive(renewal, timeout);
+  }
+
+  @Test
+  void aReplacedLeaderPassesRenewalsToItsSuccessor() throws Exception {
+    start(3);
+    long lease = grant();
+    stall(leader.disks.log());
+    assertLeaderIsReplaced();
+    assertEquals(LEASE_SECONDS, Nodes.get(renew(Identity.TRUSTED, lease, Nodes.TIMEOUT)).getTTL());
+    assertEquals(0, Nodes.get(renew(Identity.TRUSTED, lease + 1, Nodes.TIMEOUT)).getTTL());
+  }
+
+  @Test
+  void theSuccessorChecksThePermissionOfAUserWhoRenews() throws Exception {
+    start(3);
+    long lease = grant();
+    ClusterAuthIT.enable(leader);
+    stall(leader.disks.log());
+    assertLeaderIsReplaced();
+    var stranger = renew(Identity.ANONYMOUS, lease, Duration.ofSeconds(3));
+    assertEquals(
+        LEASE_SECONDS, Nodes.get(renew(ClusterAuthIT.ROOT, lease, Nodes.TIMEOUT)).getTTL());
+    assertEquals(ErrorCode.TIMEOUT, ClusterAuthIT.refusal(stranger));
   }
 
   @Test

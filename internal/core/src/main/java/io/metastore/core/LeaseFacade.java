@@ -19,6 +19,7 @@ import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.LeaseTimeToLiveResponse;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.ResponseHeader;
+import io.metastore.core.message.UserRenewal;
 import io.metastore.core.mvcc.LeaseRecord;
 import io.metastore.core.mvcc.LeaseTable;
 import io.metastore.core.mvcc.PublishedView;
@@ -122,14 +123,30 @@ final class LeaseFacade {
 
   CompletableFuture<LeaseKeepAliveResponse> keepAlive(
       LeaseKeepAliveRequest request, Duration timeout) {
-    if (caller.isChecked()) {
-      return consensus
-          .readBarrier()
-          .await(timeout)
-          .thenCompose(passed -> checkRenewal(request.getID()))
-          .thenCompose(permitted -> renew(request, timeout));
+    // Taken before the renewal: if the lease expires afterwards, the response must not carry a
+    // revision that includes the expiry.
+    ResponseHeader before = header();
+    return renew(request.getID(), timeout)
+        .thenApply(
+            ttl ->
+                LeaseKeepAliveResponse.newBuilder()
+                    .setHeader(before)
+                    .setID(request.getID())
+                    .setTTL(ttl)
+                    .build());
+  }
+
+  private CompletableFuture<Long> renew(long id, Duration timeout) {
+    if (!caller.isChecked()) {
+      return renewer.renew(id, timeout);
     }
-    return renew(request, timeout);
+    UserRenewal renewal =
+        UserRenewal.newBuilder()
+            .setLease(id)
+            .setUser(caller.identity().user())
+            .setAuthRevision(caller.identity().revision())
+            .build();
+    return renewer.renew(renewal, () -> checkRenewal(id), timeout);
   }
 
   private CompletableFuture<Long> checkRenewal(long id) {
@@ -142,22 +159,6 @@ final class LeaseFacade {
                 return id;
               }
             });
-  }
-
-  private CompletableFuture<LeaseKeepAliveResponse> renew(
-      LeaseKeepAliveRequest request, Duration timeout) {
-    // Taken before the renewal: if the lease expires afterwards, the response must not carry a
-    // revision that includes the expiry.
-    ResponseHeader before = header();
-    return renewer
-        .renew(request.getID(), timeout)
-        .thenApply(
-            ttl ->
-                LeaseKeepAliveResponse.newBuilder()
-                    .setHeader(before)
-                    .setID(request.getID())
-                    .setTTL(ttl)
-                    .build());
   }
 
   CompletableFuture<LeaseTimeToLiveResponse> timeToLive(

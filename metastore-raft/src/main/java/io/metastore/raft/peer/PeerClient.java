@@ -7,6 +7,7 @@ import io.metastore.core.lease.LeasePeers;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
+import io.metastore.core.message.UserRenewal;
 import io.metastore.core.task.Failures;
 import io.metastore.raft.transport.PeerAddress;
 import io.metastore.raft.transport.PeerLink;
@@ -102,6 +103,12 @@ public final class PeerClient implements LeasePeers {
   @Override
   public CompletableFuture<Long> renew(long leader, long id, Duration timeout) {
     return ask(leader, PeerRequest.newBuilder().setLeaseRenew(id), timeout)
+        .thenApply(PeerResponse::getNumber);
+  }
+
+  @Override
+  public CompletableFuture<Long> renew(long leader, UserRenewal renewal, Duration timeout) {
+    return ask(leader, PeerRequest.newBuilder().setUserRenewal(renewal), timeout)
         .thenApply(PeerResponse::getNumber);
   }
 

@@ -13,6 +13,7 @@ import io.metastore.raft.ratis.PublishedState.State;
 import io.metastore.raft.ratis.peer.LastEntries;
 import io.metastore.raft.ratis.peer.RatisIds;
 import io.metastore.raft.ratis.read.Confirmation;
+import io.metastore.raft.ratis.rpc.UnwrittenLeader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -303,11 +304,14 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
     boolean learner = ratis.identity().replica() || (ratis.identity().learner() && lacksVote(now));
     // Ratis forgets a silent leader only in an election, which a learner never begins.
     boolean cutOff = learner && ratis.peers().requests().isLeaderSilent();
+    UnwrittenLeader later =
+        ratis.peers().requests().unwrittenLeader(now.term(), now.leaderId()).orElse(null);
+    long leader = later == null ? now.leaderId() : later.member();
     return new ConsensusStatus(
         ratis.identity().clusterId(),
         ratis.identity().memberId(),
-        cutOff ? 0 : now.leaderId(),
-        now.term(),
+        cutOff ? 0 : leader,
+        later == null ? now.term() : later.term(),
         ratis.division().getRaftLog().getLastCommittedIndex(),
         info().getLastAppliedIndex(),
         learner);

@@ -2,6 +2,7 @@ package io.metastore.core.lease;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.core.message.UserRenewal;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -27,10 +28,19 @@ public interface LeasePeers {
   }
 
   /**
+   * Renews a lease if a user may do that, by the permissions that the called member finds.
+   *
+   * @param leader id of the called member
+   */
+  default CompletableFuture<Long> renew(long leader, UserRenewal renewal, Duration timeout) {
+    return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_LEADER));
+  }
+
+  /**
    * Returns the time left of a lease.
    *
    * @param leader id of the called member
-   * @return the time in whole seconds; empty if there is no such lease. Fails like {@link #renew}
+   * @return the time in whole seconds; empty if there is no such lease. Fails like a renewal
    */
   default CompletableFuture<OptionalLong> remainingSeconds(long leader, long id, Duration timeout) {
     return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_LEADER));
@@ -40,7 +50,7 @@ public interface LeasePeers {
    * Returns the ids of all leases.
    *
    * @param leader id of the called member
-   * @return the ids in the order in which the leases end. Fails like {@link #renew}
+   * @return the ids in the order in which the leases end. Fails like a renewal
    */
   default CompletableFuture<List<Long>> ids(long leader, Duration timeout) {
     return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_LEADER));

@@ -6,13 +6,16 @@ import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.consensus.Reply;
+import io.metastore.core.message.UserRenewal;
 import io.metastore.core.task.Failures;
 import io.metastore.core.task.ScopeTimer;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Renewal of leases, and queries for the time left. The leader answers from its own deadlines,
@@ -22,13 +25,16 @@ import java.util.function.Function;
  * <p>Every call passes the read barrier first. So a lease whose grant was acknowledged is known
  * here, and a leader that was deposed without noticing renews nothing.
  *
- * <p>All calls may be repeated. So a forwarded call goes to a new leader as soon as this member
- * knows one, whether or not the old leader has answered.
+ * <p>All calls may be repeated. So a call goes to a new leader as soon as this member knows one,
+ * whether or not the old leader has answered.
  *
  * <p>Thread-safe; no method blocks. Futures fail with a {@link MetastoreException}.
  */
 public final class LeaseRenewer {
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
+
+  /** Time for this member's store to catch up, before the leader checks a permission instead. */
+  private static final Duration OWN_CHECK_WAIT = Duration.ofSeconds(1);
 
   private final Consensus consensus;
   private final LeaseExpirer expirer;
@@ -67,6 +73,53 @@ public final class LeaseRenewer {
         deadline,
         leadership -> renewHere(leadership, id, deadline),
         leader -> peers.renew(leader, id, deadline.left()));
+  }
+
+  /**
+   * Renews a lease if a user may do that. The permission is always checked in a current store: in
+   * this member's, or in the leader's if this one stands still, as it does while a disk stalls.
+   *
+   * @param check checks the permission in this member's store
+   */
+  public CompletableFuture<Long> renew(
+      UserRenewal renewal, Supplier<CompletableFuture<?>> check, Duration timeout) {
+    CompletableFuture<Void> current = consensus.readBarrier().await(timeout);
+    CompletableFuture<Long> renewed =
+        current
+            .thenCompose(passed -> check.get())
+            .thenCompose(permitted -> renew(renewal.getLease(), timeout));
+    askLeaderUntil(current, renewal, Deadline.in(timeout), renewed);
+    return renewed;
+  }
+
+  /** Only a success of the leader counts. Otherwise this member's own attempt has the last word. */
+  private void askLeaderUntil(
+      CompletableFuture<Void> current,
+      UserRenewal renewal,
+      Deadline deadline,
+      CompletableFuture<Long> renewed) {
+    if (current.isDone() || renewed.isDone()) {
+      return;
+    }
+    var unused =
+        timer
+            .limit(current.copy(), OWN_CHECK_WAIT)
+            .whenComplete(
+                (passed, late) -> {
+                  if (!(late instanceof TimeoutException) || renewed.isDone()) {
+                    return;
+                  }
+                  ConsensusStatus status = consensus.status();
+                  if (status.hasLeader() && !status.isLeader()) {
+                    var ignored =
+                        peers
+                            .renew(status.leaderId(), renewal, deadline.left())
+                            .thenAccept(renewed::complete);
+                  }
+                  if (deadline.left().isPositive()) {
+                    askLeaderUntil(current, renewal, deadline, renewed);
+                  }
+                });
   }
 
   /** Returns the time left of a lease in whole seconds; empty if there is no such lease. */
@@ -143,11 +196,14 @@ public final class LeaseRenewer {
       } else if (leading == null) {
         retry();
       } else {
-        awaitAnswer(
+        CompletableFuture<R> answer =
             consensus
                 .readBarrier()
                 .await(deadline.left())
-                .thenCompose(passed -> answerHere(leading)));
+                .thenCompose(passed -> answerHere(leading));
+        awaitAnswer(answer);
+        // The barrier of a replaced leader never passes while its disk stalls.
+        abandonIfReplaced(status.memberId(), answer);
       }
     }
 

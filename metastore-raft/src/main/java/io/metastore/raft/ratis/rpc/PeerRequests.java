@@ -19,7 +19,9 @@ import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.RequestKind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -53,6 +55,8 @@ public final class PeerRequests {
   private volatile boolean retired;
   // Only on a learner: arrival of the last request of a leader that is not known to be deposed.
   private volatile long leaderHeardNanos = System.nanoTime();
+  private final AtomicReference<UnwrittenLeader> unwritten =
+      new AtomicReference<>(UnwrittenLeader.NONE);
 
   PeerRequests(
       PeerServer peers,
@@ -141,6 +145,15 @@ public final class PeerRequests {
     return System.nanoTime() - leaderHeardNanos > settings.silenceMax().toNanos();
   }
 
+  /** Returns the leader that calls this member now, if a stall keeps Ratis from following it. */
+  public Optional<UnwrittenLeader> unwrittenLeader(long knownTerm, long knownLeader) {
+    UnwrittenLeader heard = unwritten.get();
+    return heard.supersedes(knownTerm, knownLeader)
+            && System.nanoTime() - heard.heardNanos() <= settings.silenceMax().toNanos()
+        ? Optional.of(heard)
+        : Optional.empty();
+  }
+
   boolean isRetired() {
     return retired;
   }
@@ -211,6 +224,8 @@ public final class PeerRequests {
         peers.heard(request);
       }
     } catch (TermLock.StalledException e) {
+      unwritten.accumulateAndGet(
+          new UnwrittenLeader(from.member(), term, System.nanoTime()), UnwrittenLeader::orLater);
       reply =
           FollowerLog.confirmWithoutDisk(peers.division(), request)
               .map(CompletableFuture::completedFuture)

@@ -15,6 +15,7 @@ import io.metastore.core.count.CountIndexer;
 import io.metastore.core.count.CountLimits;
 import io.metastore.core.keyindex.KeyIndexer;
 import io.metastore.core.quota.ContentSize;
+import io.metastore.core.quota.MemoryGuard;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.task.TaskScope;
@@ -68,6 +69,7 @@ final class StoreUpkeep {
   private final StoreSnapshots peerSnapshots;
   private final ContentSize contents;
   private final Quota quota;
+  private final MemoryGuard memoryGuard;
   // Set during the start.
   private volatile CopyProgress copy = new CopyProgress();
 
@@ -129,11 +131,23 @@ final class StoreUpkeep {
             System::nanoTime,
             contents,
             engine::reclaimSpace);
+    memoryGuard = newMemoryGuard();
+  }
+
+  /** The guard goes by the heap, because a budget bounds the work of a member, not its contents. */
+  private MemoryGuard newMemoryGuard() {
+    boolean onHeap = options.engine().provider().keepsDataOnHeap();
+    return new MemoryGuard(
+        MemoryBudget.ofHeap().bytes(),
+        onHeap ? () -> engine.sizes().totalBytes() : null,
+        views::acquire,
+        System::nanoTime);
   }
 
   /** Returns the parts that serve the maintenance requests of clients. */
   ReplicatedStore.Maintenance maintenance() {
-    return new ReplicatedStore.Maintenance(engine::sizes, compactor, quota, clientSnapshots);
+    return new ReplicatedStore.Maintenance(
+        engine::sizes, compactor, quota, memoryGuard, clientSnapshots);
   }
 
   /** Returns the parts that follow each published view. */
@@ -181,6 +195,8 @@ final class StoreUpkeep {
       RatisRaftLog log,
       boolean instance) {
     peerSnapshots.start(scope);
+    // A platform thread: it scans the engine.
+    scope.forkPlatformRetrying("memory-guard", scope.outlastingDamage(memoryGuard::run));
     if (views.isDistrusted()) {
       // A damaged engine may fail each write, which would end its rebuild.
       scope.fork(

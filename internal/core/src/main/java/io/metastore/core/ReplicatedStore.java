@@ -54,6 +54,7 @@ import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.mvcc.KeySizes;
 import io.metastore.core.origin.OriginQueries;
+import io.metastore.core.quota.MemoryGuard;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.reply.OpenResponse;
@@ -119,7 +120,12 @@ public final class ReplicatedStore implements MetadataStore {
     this.parts = parts;
     this.writes =
         new WritePath(
-            parts.consensus(), parts.maintenance().quota(), parts.settings(), caller, null);
+            parts.consensus(),
+            parts.maintenance().quota(),
+            parts.maintenance().memory(),
+            parts.settings(),
+            caller,
+            null);
     this.reads =
         new ReadPath(
             parts.views(), parts.consensus(), scans, caller, parts.settings().replyBytesMax());
@@ -158,10 +164,15 @@ public final class ReplicatedStore implements MetadataStore {
    * @param sizes returns the sizes of the storage engine
    * @param compactor removes data that compactions made unreadable
    * @param quota size limit of this member's store
+   * @param memory limits of the contents that take memory
    * @param snapshots sends snapshots to clients
    */
   public record Maintenance(
-      Supplier<StorageSizes> sizes, Compactor compactor, Quota quota, SnapshotSender snapshots) {}
+      Supplier<StorageSizes> sizes,
+      Compactor compactor,
+      Quota quota,
+      MemoryGuard memory,
+      SnapshotSender snapshots) {}
 
   /**
    * Settings of the façade.

@@ -20,6 +20,7 @@ import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.range.RangeCollector;
 import io.metastore.core.quota.Alarms;
 import io.metastore.core.quota.DiskAlarm;
+import io.metastore.core.quota.MemoryGuard;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.reply.ExpectedReplies;
 import io.metastore.core.reply.ReplyCollector;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 record WritePath(
     Consensus consensus,
     Quota quota,
+    MemoryGuard memory,
     ReplicatedStore.Settings settings,
     Caller caller,
     @Nullable RangeCollector collector) {
@@ -50,7 +52,7 @@ record WritePath(
   /** Returns the path for one command, whose records the apply thread passes to a collector. */
   WritePath collectingWith(ReplyCollector ranges) {
     ranges.chargeCollection();
-    return new WritePath(consensus, quota, settings, caller, ranges);
+    return new WritePath(consensus, quota, memory, settings, caller, ranges);
   }
 
   /** Returns true if {@link #propose} would refuse a command with this check at once. */
@@ -92,6 +94,7 @@ record WritePath(
     try {
       check.run();
       Requests.checkKeyLengths(builder, settings.keyBytesMax());
+      memory.check(builder, cost);
     } catch (MetastoreException e) {
       return CompletableFuture.failedFuture(e);
     }

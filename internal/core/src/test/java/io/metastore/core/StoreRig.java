@@ -26,6 +26,7 @@ import io.metastore.core.lease.LeaseRenewer;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.ResponseHeader;
+import io.metastore.core.quota.MemoryGuard;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.watch.WatchHub;
@@ -116,6 +117,8 @@ final class StoreRig implements AutoCloseable {
   final CountingEngine engine;
   final PublishedStore published;
   StateMachine machine;
+  // The guard of the façades that are created next.
+  MemoryGuard memory;
   final ReplicatedStore store;
 
   StoreRig(Path directory) throws IOException {
@@ -123,6 +126,7 @@ final class StoreRig implements AutoCloseable {
     engine = new CountingEngine(disk);
     published = PublishedStore.open(engine, disk.readers());
     machine = StateMachine.of(engine, published, consensus, ApplyListeners.NONE);
+    memory = MemoryGuard.unlimited(published::acquire);
     store = over(scans::add);
   }
 
@@ -181,6 +185,7 @@ final class StoreRig implements AutoCloseable {
             new Compactor(published::acquire, System::nanoTime),
             new Quota(
                 quotaBytes, () -> 500, System::nanoTime, (cost, quota) -> false, this::reclaim),
+            memory,
             Engines.snapshots(published::acquire)),
         settings);
   }

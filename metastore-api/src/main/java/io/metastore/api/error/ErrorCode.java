@@ -38,7 +38,10 @@ public enum ErrorCode implements io.metastore.api.ErrorCode {
   COMPACTED(Status.OUT_OF_RANGE, "mvcc: required revision has been compacted"),
   /** The revision does not exist yet. */
   FUTURE_REV(Status.OUT_OF_RANGE, "mvcc: required revision is a future revision"),
-  /** A write was refused because the NOSPACE alarm is raised. */
+  /**
+   * A write was refused because the NOSPACE alarm is raised, or because the member's memory has no
+   * room for it. In the second case the message goes on behind the text, and names the cause.
+   */
   NO_SPACE(Status.RESOURCE_EXHAUSTED, "mvcc: database space exceeded"),
   /** The lease does not exist, or has ended. */
   LEASE_NOT_FOUND(Status.NOT_FOUND, "requested lease not found"),
@@ -272,7 +275,7 @@ public enum ErrorCode implements io.metastore.api.ErrorCode {
 
   /** Returns the code with this text, or {@link #OTHER} if there is none. */
   public static ErrorCode ofText(String text) {
-    return BY_TEXT.getOrDefault(text, OTHER);
+    return text.startsWith(NO_SPACE.text) ? NO_SPACE : BY_TEXT.getOrDefault(text, OTHER);
   }
 
   /** Returns the gRPC status. */

@@ -74,4 +74,12 @@ public interface StorageEngineProvider {
   default boolean hasCheapCheckpoints() {
     return false;
   }
+
+  /**
+   * Returns true if the engine's {@linkplain StorageEngine#sizes size} is taken from the Java heap.
+   * A member then refuses puts before the data fill the heap. The default is false.
+   */
+  default boolean keepsDataOnHeap() {
+    return false;
+  }
 }

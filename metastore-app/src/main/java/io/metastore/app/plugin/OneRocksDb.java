@@ -108,5 +108,10 @@ final class OneRocksDb {
     public boolean hasCheapCheckpoints() {
       return own.hasCheapCheckpoints();
     }
+
+    @Override
+    public boolean keepsDataOnHeap() {
+      return own.keepsDataOnHeap();
+    }
   }
 }

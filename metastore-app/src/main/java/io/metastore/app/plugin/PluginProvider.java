@@ -60,6 +60,11 @@ record PluginProvider(StorageEngineProvider own, PluginContext context, Optional
     return context.get(own::hasCheapCheckpoints);
   }
 
+  @Override
+  public boolean keepsDataOnHeap() {
+    return context.get(own::keepsDataOnHeap);
+  }
+
   private <T> T explained(Supplier<T> call) {
     try {
       return context.get(call);

@@ -11,6 +11,7 @@ import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.lease.LeaseExpirer;
 import io.metastore.core.lease.LeasePeers;
 import io.metastore.core.lease.LeaseRenewer;
+import io.metastore.core.quota.MemoryGuard;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
@@ -218,6 +219,7 @@ final class Member {
                 },
                 new Compactor(views::acquire, Hooks::nanoTime),
                 new Quota(Quota.UNLIMITED, () -> 0, Hooks::nanoTime),
+                MemoryGuard.unlimited(views::acquire),
                 SNAPSHOTS),
             new ReplicatedStore.Settings(TTL_SECONDS, 1 << 20, 128, "3.6.0")));
   }

@@ -21,6 +21,11 @@ public final class MemoryEngineProvider implements StorageEngineProvider {
   }
 
   @Override
+  public boolean keepsDataOnHeap() {
+    return true;
+  }
+
+  @Override
   public StorageEngine open(StorageOptions options) {
     if (!options.settings().isEmpty()) {
       throw new IllegalArgumentException(

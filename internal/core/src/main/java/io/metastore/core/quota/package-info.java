@@ -7,6 +7,7 @@
  *   put on any member       Admission refuses it on the apply thread while NOSPACE is raised
  *   alarm disarm            puts are accepted again
  *   a disk is nearly full   its member raises a DiskAlarm, and disarms it when there is space
+ *   memory runs short       MemoryGuard refuses what would add to it, on this member only
  * </pre>
  *
  * <p>{@link io.metastore.core.quota.Alarms} and {@link io.metastore.core.quota.Admission} run on

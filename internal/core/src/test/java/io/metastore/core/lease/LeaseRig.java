@@ -30,6 +30,7 @@ import io.metastore.core.message.LeaseTimeToLiveResponse;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.ResponseHeader;
+import io.metastore.core.quota.MemoryGuard;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.watch.WatchHub;
 import io.metastore.core.watch.WatchHubOptions;
@@ -105,6 +106,7 @@ final class LeaseRig implements AutoCloseable {
                     engine::sizes,
                     new Compactor(stateMachine::acquire, System::nanoTime),
                     new Quota(Quota.UNLIMITED, () -> 0, System::nanoTime),
+                    MemoryGuard.unlimited(stateMachine::acquire),
                     Engines.snapshots(stateMachine::acquire)),
                 new ReplicatedStore.Settings(TTL_MIN, 1 << 20, 128, "3.6.0", REPLY_BYTES_MAX)));
     expirer.check();

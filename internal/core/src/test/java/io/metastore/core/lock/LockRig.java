@@ -28,6 +28,7 @@ import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.RangeRequest;
+import io.metastore.core.quota.MemoryGuard;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.watch.WatchHub;
@@ -98,6 +99,7 @@ final class LockRig implements AutoCloseable {
                     engine::sizes,
                     new Compactor(machine::acquire, () -> 0),
                     new Quota(Quota.UNLIMITED, () -> 0, () -> 0),
+                    MemoryGuard.unlimited(machine::acquire),
                     Engines.snapshots(machine::acquire)),
                 new ReplicatedStore.Settings(2, 1 << 20, 128, "3.6.0")));
   }

@@ -23,6 +23,7 @@ import io.metastore.core.lease.LeaseRenewer;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.quota.MemoryGuard;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.watch.WatchHub;
@@ -118,6 +119,7 @@ final class Member implements AutoCloseable {
                       engine::sizes,
                       new Compactor(stateMachine::acquire, () -> 0),
                       new Quota(Quota.UNLIMITED, () -> 0, () -> 0),
+                      MemoryGuard.unlimited(stateMachine::acquire),
                       Engines.snapshots(published::acquire)),
                   new ReplicatedStore.Settings(
                       LIMITS.leaseTtlMin(), RESPONSE_BYTES_MAX, LIMITS.txnOpsMax(), "3.6.0")));

@@ -28,7 +28,9 @@ final class ClusterFailures {
       return new CommandFailure(
           ExitCodes.UNAVAILABLE, endpoints + ": " + reason + outcome + "; see `metastore status`");
     }
-    String remedy = remedy(e.code());
+    // A member that refuses for lack of memory names another remedy itself.
+    boolean named = String.valueOf(e.getMessage()).startsWith(ErrorCode.NO_SPACE.text() + ":");
+    String remedy = named ? "" : remedy(e.code());
     return new CommandFailure(
         exitCode(e.code()), remedy.isEmpty() ? reason : reason + ": " + remedy);
   }

@@ -197,7 +197,12 @@ final class ClientSecurityTest {
     ConfigException refusal =
         assertThrows(
             ConfigException.class,
-            () -> config("peer-cert-file=/c", "peer-key-file=/k", "peer-client-cert-auth=true"));
+            () ->
+                config(
+                    "peer-cert-file=/c",
+                    "peer-key-file=/k",
+                    "peer-trusted-ca-file=/ca",
+                    "peer-client-cert-auth=true"));
     assertTrue(refusal.toString().contains("checks nobody at http://"), refusal::toString);
   }
 

@@ -71,7 +71,7 @@ public final class EtcdFile implements BackupSource, Closeable {
   private static EtcdFile check(FileChannel channel, String path, boolean hashRequired)
       throws IOException {
     FileHash hash = FileHash.read(channel);
-    if (!hash.isPresent() && !hash.isWholeSectors()) {
+    if (!hash.isPresent() && (hash.fileBytes() == 0 || !hash.isWholeSectors())) {
       throw new BackupException(
           path
               + " is truncated, or is not a snapshot: it ends without a hash at byte "

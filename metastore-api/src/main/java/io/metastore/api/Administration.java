@@ -7,7 +7,6 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
 
@@ -179,7 +178,7 @@ public interface Administration {
   static void restoreSnapshot(Path file, OpenOptions member) {
     Objects.requireNonNull(file, "file");
     Objects.requireNonNull(member, "member");
-    Providers.restore(file, member, OptionalLong.empty());
+    Providers.restore(file, member, EmbeddedProvider.JUMP);
   }
 
   /**
@@ -196,6 +195,6 @@ public interface Administration {
     if (revisionBump < 0 || revisionBump > Long.MAX_VALUE / 2) {
       throw new IllegalArgumentException("revisionBump must be from 0 to 2^62: " + revisionBump);
     }
-    Providers.restore(file, member, OptionalLong.of(revisionBump));
+    Providers.restore(file, member, revisionBump);
   }
 }

@@ -3,13 +3,15 @@ package io.metastore.api;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import java.nio.file.Path;
-import java.util.OptionalLong;
 
 /**
  * Service that opens stores in this JVM, found by {@link java.util.ServiceLoader}. Programs use
  * {@link Metastore#embedded} instead. Thread-safe.
  */
 public interface EmbeddedProvider {
+  /** Stands for a bump in {@link #restore} if the revision is to jump over all earlier ones. */
+  long JUMP = -1;
+
   /**
    * Opens a store, as described for {@link Metastore#open}.
    *
@@ -35,9 +37,9 @@ public interface EmbeddedProvider {
 
   /**
    * Restores a snapshot, as described for {@link Administration#restoreSnapshot(Path, OpenOptions,
-   * long)}, or without a bump as for the method without one. The default refuses.
+   * long)}, or with {@link #JUMP} as for the method without a bump. The default refuses.
    */
-  default void restore(Path file, OpenOptions member, OptionalLong revisionBump) {
+  default void restore(Path file, OpenOptions member, long revisionBump) {
     throw new RefusedException(
         ErrorCode.NOT_CAPABLE, getClass().getName() + " does not restore snapshots");
   }

@@ -5,7 +5,6 @@ import io.metastore.api.error.RefusedException;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.function.Predicate;
@@ -41,7 +40,7 @@ final class Providers {
   }
 
   /** Restores a snapshot, as described for {@link Administration#restoreSnapshot}. */
-  static void restore(Path file, OpenOptions member, OptionalLong revisionBump) {
+  static void restore(Path file, OpenOptions member, long revisionBump) {
     try {
       EmbeddedProvider provider = embedded(member);
       ContextLoader.seeing(

@@ -198,7 +198,7 @@ final class InitialRootTest {
     try (OurNode node = start();
         Metastore root = root(node)) {
       String refusal =
-          assertThrows(RefusedException.class, root.admin().access()::disable).getMessage();
+          assertThrows(RefusedException.class, root.admin().access()::disable).toString();
       assertTrue(refusal.contains(SETTING), refusal);
     }
     settings.remove(SETTING);

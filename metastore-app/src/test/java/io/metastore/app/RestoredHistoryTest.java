@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,7 +95,7 @@ class RestoredHistoryTest {
 
     Map<Long, RevisionOrigin> origins = store.origins(Keys.one(KEY), kept);
     for (long revision : kept) {
-      long atThatTime = store.revisionAt(origins.get(revision).time());
+      long atThatTime = store.revisionAt(Objects.requireNonNull(origins.get(revision)).time());
       assertEquals(
           revision, store.range(Range.of(KEY).at(atThatTime)).first().orElseThrow().modRevision());
     }

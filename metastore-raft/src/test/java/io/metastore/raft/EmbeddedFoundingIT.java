@@ -37,17 +37,16 @@ class EmbeddedFoundingIT {
           name ->
               members.open(mayJoin ? members.ofThree(name) : members.founder(name, "a", "b", "c"));
       Metastore a = open.apply("a");
-      open.apply("b");
-      open.apply("c");
+      var unusedOthers = List.of(open.apply("b"), open.apply("c"));
       write(a);
       members.stop("a", "b", "c");
       members.empty("b");
       members.empty("c");
 
       Metastore b = open.apply("b").withTimeout(ELECTIONS);
-      open.apply("c");
+      var unusedEmpty = open.apply("c");
       assertThrows(UnavailableException.class, () -> b.get("k"));
-      open.apply("a");
+      var unusedWithData = open.apply("a");
       assertThrows(UnavailableException.class, () -> b.get("k"));
     }
   }

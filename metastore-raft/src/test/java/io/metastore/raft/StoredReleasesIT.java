@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class StoredReleasesIT {
   private static final List<String> WITHOUT_BLOB_FILES = List.of("0.6.0", "0.7.0");
 
-  @Parameter private String release;
+  @Parameter private String release = "";
   @TempDir private Path temp;
 
   @ParameterizedTest

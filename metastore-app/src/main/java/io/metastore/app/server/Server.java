@@ -126,7 +126,9 @@ public final class Server implements AutoCloseable {
       OwnActions own = new OwnActions(audit);
       var monitor =
           new MemberMonitor(registry, certificates, own, config.service().log().slowRequests());
-      Node node = nodes.start(options(config, storage, peers, rootPassword, monitor.receiver()));
+      Node node =
+          nodes.start(
+              options(config, storage, peers, new PeerPassword(rootPassword), monitor.receiver()));
       try {
         monitor.observe(node, config.maintenance().quotaBytes());
         config.membership().finalizeAfter().ifPresent(node::finalizeUpgradesAfter);
@@ -284,7 +286,7 @@ public final class Server implements AutoCloseable {
       ServerConfig config,
       StorageEngineProvider storage,
       PortAddresses peers,
-      Optional<PasswordFile> rootPassword,
+      PeerPassword password,
       ServerMetrics metrics)
       throws StartException {
     ServerConfig.MemberSettings member = config.member();
@@ -297,8 +299,9 @@ public final class Server implements AutoCloseable {
             member.advertiseClientUrls(),
             new PeerAccess(
                 ServerCertificates.ofPeers(config),
-                rootPassword.isPresent() || config.service().tls().clients().demandsCertificates(),
-                new PeerPassword(rootPassword)),
+                password.file().isPresent()
+                    || config.service().tls().clients().demandsCertificates(),
+                password),
             config.engine().log()),
         new EngineOptions(storage, config.engine().settings()),
         config.cluster(),

@@ -41,7 +41,8 @@ final class LostSettingsTest {
   }
 
   private static String refusal(Dialect dialect, String words) {
-    return assertThrows(ConfigException.class, () -> config(dialect, words)).getMessage();
+    return String.valueOf(
+        assertThrows(ConfigException.class, () -> config(dialect, words)).getMessage());
   }
 
   @ParameterizedTest

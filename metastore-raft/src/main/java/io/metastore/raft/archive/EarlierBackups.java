@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Evidence in a member's backups that its cluster is not new. <b>No cluster begins empty unless the
@@ -27,13 +28,13 @@ public final class EarlierBackups {
 
   private final List<BackupPlan> plans;
   // Written by the task.
-  private volatile Optional<String> objection;
+  private volatile @Nullable String objection;
 
   /** Creates the evidence without reading a target. */
   public EarlierBackups(List<BackupPlan> plans) {
     // An archive that restores its cluster has been read before the founding.
     this.plans = plans.stream().filter(plan -> !plan.restoresLostCluster()).toList();
-    objection = this.plans.stream().findAny().map(plan -> "its backups have not been read yet");
+    objection = this.plans.isEmpty() ? null : "its backups have not been read yet";
   }
 
   /**
@@ -56,16 +57,16 @@ public final class EarlierBackups {
 
   /** Returns why the cluster may not be new, as {@link #watch} has last found. Does not block. */
   public Optional<String> objection() {
-    return objection;
+    return Optional.ofNullable(objection);
   }
 
   /** Reads the backups until they show a new cluster, or the member is in one. Blocks. */
   public void watch(BooleanSupplier admitted) throws InterruptedException {
-    while (objection.isPresent() && !admitted.getAsBoolean()) {
+    while (objection != null && !admitted.getAsBoolean()) {
       try {
-        objection = find();
+        objection = find().orElse(null);
       } catch (IOException e) {
-        objection = Optional.of(unreadable(e));
+        objection = unreadable(e);
       }
       TaskScope.pause(INTERVAL.toNanos());
     }

@@ -49,7 +49,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -91,7 +90,7 @@ public final class NodeProvider implements EmbeddedProvider {
   }
 
   @Override
-  public void restore(Path file, OpenOptions member, OptionalLong revisionBump) {
+  public void restore(Path file, OpenOptions member, long revisionBump) {
     Path directory =
         member
             .directory()
@@ -105,7 +104,7 @@ public final class NodeProvider implements EmbeddedProvider {
     StorageEngineProvider engine = engine(member.storage());
     try {
       NodeOptions options = nodeOptions(EmbeddedSetup.of(member), engine, directory, List.of());
-      long bump = revisionBump.orElse(MemberRestore.JUMP);
+      long bump = revisionBump == JUMP ? MemberRestore.JUMP : revisionBump;
       var unused = restore(MemberRestore.of(options, options.cluster()), file, bump);
     } catch (StartException e) {
       throw Failures.withCause(refused(String.valueOf(e.getMessage())), e);

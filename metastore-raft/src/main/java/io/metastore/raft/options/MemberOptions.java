@@ -51,7 +51,7 @@ public record MemberOptions(
         peerListen.map(List::<SocketAddress>of).orElse(List.of()),
         advertisePeerUrls,
         advertiseClientUrls,
-        PeerAccess.of(peerTls),
+        new PeerAccess(peerTls),
         log);
   }
 
@@ -94,7 +94,7 @@ public record MemberOptions(
         List.of(peerListen),
         advertisePeerUrls,
         advertiseClientUrls,
-        PeerAccess.of(Optional.empty()),
+        new PeerAccess(Optional.empty()),
         RaftLogOptions.DEFAULT);
   }
 
@@ -130,7 +130,7 @@ public record MemberOptions(
         List.of(),
         advertisePeerUrls,
         advertiseClientUrls,
-        PeerAccess.of(Optional.empty()),
+        new PeerAccess(Optional.empty()),
         log);
   }
 }

@@ -12,9 +12,9 @@ import java.util.Optional;
  * @param password lets a member without that key show the password of root
  */
 public record PeerAccess(Optional<TlsOptions> tls, boolean guardsClients, RootPassword password) {
-  /** Returns the settings of a member that has no password, and demands nothing of its clients. */
-  public static PeerAccess of(Optional<TlsOptions> tls) {
-    return new PeerAccess(tls, false, RootPassword.NONE);
+  /** Creates the settings of a member that has no password, and demands nothing of its clients. */
+  public PeerAccess(Optional<TlsOptions> tls) {
+    this(tls, false, RootPassword.NONE);
   }
 
   /** Returns the same settings with TLS. */

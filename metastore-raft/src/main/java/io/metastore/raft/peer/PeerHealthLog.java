@@ -9,12 +9,12 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,8 +51,8 @@ public final class PeerHealthLog {
   private final Runnable leaderMissing;
   private final LongSupplier nanoTime;
   private long observedNanos;
-  // End of the last pause of this process; empty if it has had none.
-  private OptionalLong resumedNanos = OptionalLong.empty();
+  // End of the last pause of this process; null if it has had none.
+  private @Nullable Long resumedNanos;
   private long leader;
   private int leaderless;
   private final Set<Long> answered = new HashSet<>();
@@ -134,9 +134,9 @@ public final class PeerHealthLog {
     long silenceMaxNanos = TimeUnit.MILLISECONDS.toNanos(silenceMaxMillis);
     if (now - observedNanos
         > INTERVAL.toNanos() + Math.max(INTERVAL.toNanos(), silenceMaxNanos / 4)) {
-      resumedNanos = OptionalLong.of(now);
+      resumedNanos = now;
     }
     observedNanos = now;
-    return resumedNanos.isEmpty() || now - resumedNanos.getAsLong() > silenceMaxNanos;
+    return resumedNanos == null || now - resumedNanos > silenceMaxNanos;
   }
 }

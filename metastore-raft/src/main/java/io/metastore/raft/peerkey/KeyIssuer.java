@@ -182,7 +182,7 @@ public final class KeyIssuer implements Keyring.Issuer {
         .auth()
         .user(AuthState.ROOT)
         .map(User::getPassword)
-        .filter(hash -> hash.size() > RootPassword.SALT_BYTES && bcrypt != RootPassword.NONE);
+        .filter(hash -> hash.size() > RootPassword.SALT_BYTES && !bcrypt.equals(RootPassword.NONE));
   }
 
   private KeyAnswer.Builder check(KeyApplicant node, ByteString hash, InetAddress host)

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -53,7 +54,7 @@ final class KeyRulesTest {
     }
 
     void randomEvent() {
-      long member = 1 + random.nextInt(voters.size());
+      long member = 1L + random.nextInt(voters.size());
       int event = random.nextInt(10);
       if (event == 0 && !running.remove(member)) {
         running.add(member);
@@ -84,14 +85,18 @@ final class KeyRulesTest {
           check();
         }
       }
-      running.forEach(id -> assertTrue(keys.get(id).isRequired(), "member " + id + " is shut out"));
+      running.forEach(id -> assertTrue(key(id).isRequired(), "member " + id + " is shut out"));
+    }
+
+    private PeerKey key(long member) {
+      return Objects.requireNonNull(keys.get(member));
     }
 
     private void follow(long member) {
-      PeerKey key = keys.get(member);
+      PeerKey key = key(member);
       running.stream()
-          .filter(other -> keys.get(other).fingerprint().equals(stored.getFingerprint()))
-          .flatMap(other -> keys.get(other).held().stream())
+          .filter(other -> key(other).fingerprint().equals(stored.getFingerprint()))
+          .flatMap(other -> key(other).held().stream())
           .findFirst()
           .ifPresent(key::adopt);
       if (stored.getRequired()) {
@@ -102,7 +107,7 @@ final class KeyRulesTest {
     }
 
     private void lead(long member, boolean waited) {
-      PeerKey key = keys.get(member);
+      PeerKey key = key(member);
       PeerKeyRecord seen = stored;
       var table = new KeyTable(true, true, seen, List.of(), Map.copyOf(rows));
       switch (new KeyRules(table, key.fingerprint(), false, voters, running, waited).next()) {

@@ -77,7 +77,7 @@ final class EtcdFileTest {
       }
     }
     String refusal =
-        assertThrows(BackupException.class, () -> EtcdFile.open(path, true)).getMessage();
+        assertThrows(BackupException.class, () -> EtcdFile.open(path, true)).toString();
     assertTrue(refusal.contains("not a snapshot") && !refusal.contains("--skip"), refusal);
   }
 

@@ -81,7 +81,7 @@ public final class MemoryGuard {
 
   /** Returns a guard that refuses nothing, and needs no task. */
   public static MemoryGuard unlimited(Supplier<PublishedView> views) {
-    return new MemoryGuard(Long.MAX_VALUE, null, views, System::nanoTime);
+    return new MemoryGuard(Long.MAX_VALUE, null, views, () -> 0);
   }
 
   /**

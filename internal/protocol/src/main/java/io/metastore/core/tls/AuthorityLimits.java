@@ -57,13 +57,14 @@ final class AuthorityLimits {
   /**
    * Returns why a chain is refused, as the end of a sentence about its first certificate.
    *
-   * @param unknown the answer if no path leads to one of the trusted authorities
+   * @param unknown the answer if no path leads to one of the trusted authorities; null to accept
+   *     the chain
    */
   static Optional<String> refusal(
       List<X509Certificate> shown,
       List<X509Certificate> trusted,
       List<Use> uses,
-      Optional<String> unknown)
+      @Nullable String unknown)
       throws CertificateException {
     AuthorityLimits search = new AuthorityLimits(shown, trusted, uses);
     if (search.completes(List.of(shown.getFirst()))) {
@@ -72,7 +73,7 @@ final class AuthorityLimits {
     if (search.signatures > SIGNATURES_MAX) {
       return Optional.of("has too many authorities");
     }
-    return Optional.ofNullable(search.exceeded).or(() -> unknown);
+    return Optional.ofNullable(search.exceeded != null ? search.exceeded : unknown);
   }
 
   /** Returns true if a path leads on to a trusted authority within all limits. */

@@ -114,7 +114,7 @@ final class PeerCheck extends X509ExtendedTrustManager {
       return;
     }
     // A program's own trust manager need not name its authorities.
-    Optional<String> unknown = rules.authorities().map(file -> NOT_TRUSTED);
+    String unknown = rules.authorities().isPresent() ? NOT_TRUSTED : null;
     Optional<String> refusal =
         AuthorityLimits.refusal(List.of(chain), List.of(jdk.getAcceptedIssuers()), uses, unknown);
     if (refusal.isPresent()) {

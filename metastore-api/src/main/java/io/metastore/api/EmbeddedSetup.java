@@ -269,7 +269,8 @@ public final class EmbeddedSetup {
   }
 
   /**
-   * Adds a plan of backups.
+   * Adds a plan of backups. No cluster begins empty while the target has earlier backups or cannot
+   * be read, except for a single store without a directory.
    *
    * @throws IllegalArgumentException for a second archive, or a second plan of snapshots
    */

@@ -53,10 +53,10 @@ final class EarlierBackupsIT {
     alone(plan).open().close();
     FileTrees.delete(temp.resolve("alone"));
 
-    assertRefused("have data", alone(plan));
+    assertRefused("backups of an earlier cluster", alone(plan));
     AutoCluster automatic =
         AutoCluster.of("test", List.of("127.0.0.1:" + FreePorts.next())).withFounders(1);
-    assertRefused("have data", alone(plan).inCluster(automatic));
+    assertRefused("backups of an earlier cluster", alone(plan).inCluster(automatic));
     assertFalse(Node.hasData(temp.resolve("alone")), "a restore needs an empty directory");
     Metastore.inMemory().backingUp(plan).open().close();
   }
@@ -71,12 +71,16 @@ final class EarlierBackupsIT {
   }
 
   @Test
-  void onlyBackupsThatShowNoWriteLetAStoreBeginEmpty() throws Exception {
+  void onlyAnEmptyPlaceForBackupsLetsAStoreBeginEmpty() throws Exception {
     assertRefused("cannot be read", alone(BackupPlan.snapshots(temp.resolve("missing").toUri())));
-    try (Metastore unused = Metastore.inMemory().open()) {
-      saveSnapshot(unused);
+    EmbeddedSetup setup = alone(BackupPlan.snapshots(backups.toUri()));
+    Path beforeTheFirstWrite;
+    try (Metastore lost = Metastore.inMemory().open()) {
+      beforeTheFirstWrite = saveSnapshot(lost);
     }
-    alone(BackupPlan.snapshots(backups.toUri())).open().close();
+    assertRefused("backups of an earlier cluster", setup);
+    Files.delete(beforeTheFirstWrite);
+    setup.open().close();
   }
 
   @Test

@@ -1,10 +1,7 @@
 package io.metastore.raft.archive;
 
 import io.metastore.api.backup.BackupPlan;
-import io.metastore.api.backup.BackupTarget;
-import io.metastore.backup.archive.ArchiveChoice;
-import io.metastore.backup.archive.SeriesSummary;
-import io.metastore.backup.file.BackupFile;
+import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.location.Location;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.options.FileErrors;
@@ -18,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Evidence in a member's backups that its cluster is not new. <b>No cluster begins empty unless the
- * backups of its founders can be read, and show no write.</b> The evidence never keeps a member
- * from joining the cluster of the members that it lists.
+ * places for its founders' backups can be read, and have no backup.</b> A backup without keys
+ * counts too, because writes may have followed it. The evidence never keeps a member from joining
+ * the cluster of the members that it lists.
  *
  * <p>Thread-safe; one task runs {@link #watch}.
  */
@@ -75,9 +73,9 @@ public final class EarlierBackups {
   private Optional<String> find() throws IOException {
     for (BackupPlan plan : plans) {
       Location target = Location.of(plan.target());
-      if (plan.isArchive() ? archiveHasWrites(target) : snapshotsHaveWrites(target)) {
+      if (plan.isArchive() ? !ArchiveSeries.in(target).isEmpty() : hasSnapshots(target)) {
         return Optional.of(
-            "its backups in %s have data. Mount its data directory, or restore a backup. To begin empty, move the backups away"
+            "%s has backups of an earlier cluster. Mount its data directory, or restore a backup. To begin empty, move the backups away"
                 .formatted(target));
       }
     }
@@ -89,23 +87,7 @@ public final class EarlierBackups {
         .formatted(FileErrors.describe(e));
   }
 
-  private static boolean archiveHasWrites(Location archive) throws IOException {
-    for (SeriesSummary series : ArchiveChoice.in(archive).all()) {
-      // A new store has revision 1, and a series that cannot be read has 0.
-      if (series.revision() != 1) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private static boolean snapshotsHaveWrites(Location folder) throws IOException {
-    for (BackupTarget.Entry file : folder.list()) {
-      if (file.name().endsWith(SnapshotFolder.ENDING)
-          && BackupFile.open(folder.resolve(file.name())).header().getRevision() > 1) {
-        return true;
-      }
-    }
-    return false;
+  private static boolean hasSnapshots(Location folder) throws IOException {
+    return folder.list().stream().anyMatch(file -> file.name().endsWith(SnapshotFolder.ENDING));
   }
 }

@@ -186,7 +186,8 @@ final class RollingUpgradeIT {
       Command restore =
           Command.run(
               temp, Map.of(), old, "snapshot", "restore", "after.snapshot", "--data-dir=restored");
-      assertTrue(restore.errors().contains(neededRelease()), restore::toString);
+      String needed = "MetaStore " + ClusterVersion.NEWEST.release() + " or later";
+      assertTrue(restore.errors().contains(needed), restore::toString);
     }
 
     private void newMemberWithoutDataRejoinsOldOnes() throws Exception {
@@ -268,7 +269,7 @@ final class RollingUpgradeIT {
       check("a member that has started after the finalization leads");
     }
 
-    /** Returns what the old release asks for. It names the first format that it cannot read. */
+    /** Returns what the old release asks for in a directory: the first format that it lacks. */
     private String neededRelease() {
       boolean stopsAtBlobFiles =
           previousVersion >= ClusterVersion.V4.number()

@@ -125,13 +125,16 @@ final class StoreUpkeep {
     // A replica has no quota, because its alarm would stop the puts of the whole cluster.
     long quotaBytes = replica ? Quota.UNLIMITED : options.maintenance().quotaBytes();
     quota =
-        new Quota(
-            quotaBytes,
-            () -> engine.sizes().totalBytes() - engine.blobGarbageBytes(),
-            System::nanoTime,
-            contents,
-            engine::reclaimSpace);
+        new Quota(quotaBytes, this::usedBytes, System::nanoTime, contents, engine::reclaimSpace);
     memoryGuard = newMemoryGuard();
+  }
+
+  private long usedBytes() {
+    try {
+      return engine.sizes().totalBytes() - engine.blobGarbageBytes();
+    } catch (IllegalStateException closed) {
+      return 0; // a write to a stopped member fails at its proposal, with the right error
+    }
   }
 
   /** The guard goes by the heap, because a budget bounds the work of a member, not its contents. */
@@ -139,7 +142,7 @@ final class StoreUpkeep {
     boolean onHeap = options.engine().provider().keepsDataOnHeap();
     return new MemoryGuard(
         MemoryBudget.ofHeap().bytes(),
-        onHeap ? () -> engine.sizes().totalBytes() : null,
+        onHeap ? this::usedBytes : null,
         views::acquire,
         System::nanoTime);
   }

@@ -45,10 +45,10 @@ final class CompactCommand extends MeasuringCommand {
 
   @Override
   public void check(OptionChecks checks) {
+    checks.positive("--around", around);
     if (!agreed) {
       throw checks.refused("this discards the history of all keys in the cluster: add --yes");
     }
-    checks.positive("--around", around);
   }
 
   @Override

@@ -29,17 +29,18 @@ import io.metastore.core.message.LeaderRequest;
 import io.metastore.core.message.LeaderResponse;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,8 +84,7 @@ final class ReplacedPasswordTest {
     assertTrue(leaders.next().hasKv());
     try (WatchClient old = watch(ada);
         WatchClient other = watch(with(channel, login(channel, "root")));
-        HttpClient http = HttpClient.newHttpClient();
-        Stream<String> events = events(http, node, token);
+        BufferedReader events = events(node, token);
         Metastore informed = connect(node, "ada");
         Watch resumed = informed.watch(WatchOptions.of(Keys.all()).from(first))) {
       assertEquals(first, resumed.next().revision());
@@ -97,7 +97,7 @@ final class ReplacedPasswordTest {
       // With any other status, etcd's client would not log in again.
       assertEquals(Status.Code.UNAVAILABLE, old.awaitStatus().getCode());
       assertThrows(StatusRuntimeException.class, leaders::next);
-      assertFalse(events.anyMatch(line -> line.startsWith("data:")));
+      assertFalse(events.lines().anyMatch(line -> line.startsWith("data:")));
       assertThrows(
           StatusRuntimeException.class,
           () -> AuthGrpc.newBlockingStub(ada).userList(AuthUserListRequest.getDefaultInstance()));
@@ -146,16 +146,10 @@ final class ReplacedPasswordTest {
     return client;
   }
 
-  private static Stream<String> events(HttpClient http, OurNode node, String token)
-      throws Exception {
-    HttpResponse<Stream<String>> response =
-        http.send(
-            HttpRequest.newBuilder(
-                    URI.create("http://" + node.endpoint() + "/kv/" + KEY + "?watch"))
-                .header("Authorization", "Bearer " + token)
-                .build(),
-            HttpResponse.BodyHandlers.ofLines());
-    assertEquals(200, response.statusCode());
-    return response.body();
+  private static BufferedReader events(OurNode node, String token) throws IOException {
+    URLConnection http =
+        URI.create("http://" + node.endpoint() + "/kv/" + KEY + "?watch").toURL().openConnection();
+    http.setRequestProperty("Authorization", "Bearer " + token);
+    return new BufferedReader(new InputStreamReader(http.getInputStream(), StandardCharsets.UTF_8));
   }
 }

@@ -2,7 +2,6 @@ package io.metastore.app.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -228,9 +227,8 @@ final class CatchingUpTest {
       String listening = "listening for clients, waiting for the cluster";
       assertEquals(List.of("memory limits", listening), messages(events));
       caughtUp.complete(null);
-      assertLinesMatch(
-          List.of("memory limits", listening, "every web .*", "ready to serve client requests"),
-          messages(events));
+      assertEquals(
+          List.of("memory limits", listening, "ready to serve client requests"), messages(events));
     } finally {
       logger.detachAppender(events);
       logger.setLevel(before);

@@ -6,7 +6,7 @@ import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
-import io.metastore.raft.peerkey.KeyFile;
+import io.metastore.raft.peerkey.PeerKeyFile;
 import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerTls;
@@ -38,7 +38,7 @@ public final class LocalPeers {
     Optional<PeerTransportProvider> provider = InstalledTransports.chosenBy(options);
     LocalPeer peer = open(options.member(), closing);
     peer.keys().setMember(options.member());
-    KeyFile.load(options.member().dataDirectory(), peer.keys());
+    PeerKeyFile.load(options.member().dataDirectory(), peer.keys());
     peer.routes().advertise(options.member().advertisePeerUrls());
     options.cluster().initialCluster().values().forEach(peer.routes()::addUrls);
     if (provider.isEmpty() || options.member().peerSockets().isEmpty()) {

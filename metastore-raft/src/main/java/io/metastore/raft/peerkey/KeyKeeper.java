@@ -170,7 +170,7 @@ public final class KeyKeeper {
   private void save() throws IOException {
     Optional<PeerKey.Held> held = key.held();
     if (held.isPresent() && !held.equals(saved)) {
-      KeyFile.save(directory, held.get());
+      PeerKeyFile.save(directory, held.get());
       saved = held;
       if (held.get().required()) {
         LogLine.info(LOG)

@@ -7,7 +7,7 @@
  *   KeyKeeper   the task that takes these steps
  *   KeyIssuer   decides which nodes get the key
  *   KeyTable    what the store says about the key
- *   KeyFile     the key in the data directory
+ *   PeerKeyFile the key in the data directory
  * </pre>
  *
  * <p>One task runs the keeper, and each request for the key has a task of its own. This package may

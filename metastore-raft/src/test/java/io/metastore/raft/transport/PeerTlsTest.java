@@ -113,7 +113,7 @@ final class PeerTlsTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = "KEY", mode = EnumSource.Mode.EXCLUDE) // the transport answers that kind
   void everyRequestOfAMemberIsHandled(RequestKind kind) throws Exception {
     try (PeerTls tls = PeerTls.open(mutual(own))) {
       assertArrayEquals(new byte[] {1}, send(kind, LocalPeer.secured(CLIENT, tls)));

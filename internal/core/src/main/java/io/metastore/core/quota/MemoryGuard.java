@@ -53,8 +53,8 @@ public final class MemoryGuard {
 
   private final Supplier<PublishedView> views;
   private final Quota data;
-  private final Tally leases;
-  private final Tally longKeys;
+  private final EstimatedTally leases;
+  private final EstimatedTally longKeys;
   private final Chore chore = new Chore();
   // True while the task waits to be woken. Written by that task.
   private volatile boolean idle = true;
@@ -75,8 +75,8 @@ public final class MemoryGuard {
         dataBytes == null
             ? new Quota(Quota.UNLIMITED, () -> 0, nanoTime)
             : new Quota(heapBytes / HEAP_PER_DATA, dataBytes, nanoTime);
-    leases = new Tally(heapBytes / HEAP_BYTES_PER_LEASE, nanoTime);
-    longKeys = new Tally(heapBytes / HEAP_PER_LONG_KEYS, nanoTime);
+    leases = new EstimatedTally(heapBytes / HEAP_BYTES_PER_LEASE, nanoTime);
+    longKeys = new EstimatedTally(heapBytes / HEAP_PER_LONG_KEYS, nanoTime);
   }
 
   /** Returns a guard that refuses nothing, and needs no task. */
@@ -111,7 +111,7 @@ public final class MemoryGuard {
         ErrorCode.NO_SPACE, ErrorCode.NO_SPACE.text() + ": " + cause + MORE);
   }
 
-  private boolean admits(Tally tally, long amount) {
+  private boolean admits(EstimatedTally tally, long amount) {
     boolean admitted = tally.admits(amount);
     if (idle && tally.wantsCount()) {
       chore.wake();
@@ -148,7 +148,7 @@ public final class MemoryGuard {
             return IDLE_PAUSE.toNanos();
           }
           idle = false;
-          return Tally.PAUSE_MIN.toNanos();
+          return EstimatedTally.PAUSE_MIN.toNanos();
         });
   }
 

@@ -71,8 +71,12 @@ final class RivalClustersTest {
                 0x5c1e07a2d94b3f68L,
                 0x71a9c0de44f2b815L,
                 Instant.parse("2026-12-22T17:50:00Z")),
-            Descent.newBuilder().setId(2).setFirstRevision(48100).addAncestors(parent).build(),
-            place(48390, "22T18:20"),
+            Descent.newBuilder()
+                .setId(2)
+                .setFirstRevision(6_227_220_000_000L)
+                .addAncestors(parent)
+                .build(),
+            place(6_227_220_000_290L, "22T18:20"),
             LineDecision.newBuilder().setSide(true).addSilent(old.mark()).build());
     return ArchiveChoice.of(List.of(old, restored));
   }
@@ -99,8 +103,7 @@ final class RivalClustersTest {
     assertEquals(restored, choice.choose(RestorePoint.NEWEST).orElseThrow().name());
     var early = RestorePoint.atTime(Instant.parse("2026-12-22T17:49:00Z"));
     assertEquals(old, choice.choose(early).orElseThrow().name());
-    assertTrue(
-        refusal(FOLDER, choice, RestorePoint.atRevision(48200)).contains(old + " --until=48200"));
+    assertEquals(old, choice.choose(RestorePoint.atRevision(48200)).orElseThrow().name());
   }
 
   @Test

@@ -13,11 +13,11 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /** The peer key in a data directory: its bytes in hexadecimal, and a word for its state. */
-public final class KeyFile {
+public final class PeerKeyFile {
   private static final String REQUIRED = "required";
   private static final String PROVISIONAL = "provisional";
 
-  private KeyFile() {}
+  private PeerKeyFile() {}
 
   /** Puts the key of a directory on the keyring, if the directory has one. */
   public static void load(Path directory, Keyring keys) throws StartException {

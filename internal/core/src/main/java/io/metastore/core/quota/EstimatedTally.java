@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Thread-safe; {@link #countIfDue} belongs to one task.
  */
-final class Tally {
+final class EstimatedTally {
   /** Shortest time between two counts. */
   static final Duration PAUSE_MIN = Duration.ofSeconds(1);
 
@@ -30,7 +30,7 @@ final class Tally {
   private volatile boolean counted;
   private long nextCountNanos;
 
-  Tally(long limit, LongSupplier nanoTime) {
+  EstimatedTally(long limit, LongSupplier nanoTime) {
     this.limit = limit;
     this.nanoTime = nanoTime;
     this.nextCountNanos = nanoTime.getAsLong();

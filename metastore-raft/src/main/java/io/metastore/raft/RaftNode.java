@@ -177,7 +177,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner, PeerAuthori
           upkeep.start(
               scope, applyLoop, retention, clients.store(), replication.log(), isInstance());
           guards.start(scope, engine, upkeep.flusher(), replacement, repair, lifecycle::fail);
-          replication.membership().startProbing(scope, probe, replication.peerKey()::isClosed);
+          replication.membership().startProbing(scope, probe, replication.peerKey()::isDue);
           backups.start(this, options, directory.identity().clusterId());
           if (autopilot != null) {
             autopilot.start(scope, lifecycle::fail);

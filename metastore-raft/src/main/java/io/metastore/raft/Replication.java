@@ -231,7 +231,8 @@ final class Replication {
   }
 
   private void startPeerTasks(TaskScope scope) {
-    peerKey.start(scope, ratis.link(), () -> readiness.state().meets(Need.SERIALIZABLE_READ));
+    // Like such a watch, a request for the key must not overtake what a leader would bring.
+    peerKey.start(scope, ratis.link(), () -> readiness.allows(Need.WATCH_FROM_NOW));
     scope.forkRetrying("cluster-clock", () -> clock.run(peers, this::timekeepers, log::status));
     long self = directory.identity().memberId();
     var urls =

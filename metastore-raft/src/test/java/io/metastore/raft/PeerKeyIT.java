@@ -10,21 +10,28 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.metastore.api.AutoCluster;
 import io.metastore.api.file.FileTrees;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.member.PeerKeyTable;
 import io.metastore.core.message.AuthCommand;
 import io.metastore.core.message.AuthDisableRequest;
 import io.metastore.core.message.AuthUserChangePasswordRequest;
+import io.metastore.core.message.Enrolment;
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
+import io.metastore.core.message.PeerResponse;
+import io.metastore.raft.join.ClusterProbe;
+import io.metastore.raft.lifecycle.ReadinessState.Need;
 import io.metastore.raft.options.ClusterEntry;
+import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.PeerAccess;
 import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.options.RootPassword;
 import io.metastore.raft.options.StartException;
+import io.metastore.raft.options.TuningOptions;
 import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerAddress;
@@ -32,6 +39,7 @@ import io.metastore.raft.transport.PeerKey;
 import io.metastore.raft.transport.PeerListener;
 import io.metastore.raft.transport.RequestKind;
 import io.metastore.raft.transport.SerialConnection;
+import io.metastore.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -102,16 +110,21 @@ final class PeerKeyIT {
     return Nodes.with(options, options.member().withSecurity(security), options.maintenance());
   }
 
-  private static NodeOptions rejoining(TestCluster cluster, String name) {
-    NodeOptions options = cluster.joining(name, Set.of("n1", "n2"));
+  private static NodeOptions with(
+      NodeOptions options, ClusterOptions cluster, TuningOptions tuning) {
     return new NodeOptions(
         options.member(),
         options.engine(),
-        options.cluster().withEntry(ClusterEntry.JOIN),
-        options.tuning(),
+        cluster,
+        tuning,
         options.maintenance(),
         options.serverVersion(),
         options.metrics());
+  }
+
+  private static NodeOptions rejoining(TestCluster cluster, String name) {
+    NodeOptions options = cluster.joining(name, Set.of("n1", "n2"));
+    return with(options, options.cluster().withEntry(ClusterEntry.JOIN), options.tuning());
   }
 
   private static void change(Node node, AuthCommand.Builder command) throws Exception {
@@ -313,6 +326,73 @@ final class PeerKeyIT {
   }
 
   @Test
+  void aLostDiskNeedsACredentialEvenIfItsMemberHasMissedTheKey() throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
+      cluster.awaitPublished();
+      Node lost = cluster.node("n3");
+      loseDisk(cluster, "n3");
+      cluster.leader();
+      ClusterAuthIT.enable(cluster.node("n1"));
+      awaitClosed(cluster);
+      assertRefused(rejoining(cluster, "n3"), "need a credential");
+
+      // A founder derives its id from its options.
+      RaftNode founder = (RaftNode) cluster.start("n3");
+      assertEquals(lost.consensus().memberId(), founder.consensus().memberId());
+      assertGetsNoKey(founder.replication.ratis().localPeer(), cluster, "need a credential");
+    }
+  }
+
+  /** Asks n1 for the key, and expects none. */
+  private static void assertGetsNoKey(LocalPeer asker, TestCluster cluster, String reason) {
+    PeerAddress n1 = PeerAddress.anyMemberAt(PeerUrls.address(cluster.peerUrl("n1")));
+    IOException none = assertThrows(IOException.class, () -> asker.keys().fetch().from(asker, n1));
+    assertTrue(String.valueOf(none.getMessage()).contains(reason), none::toString);
+  }
+
+  @Test
+  void aRestartedMemberWaitsForALeaderBeforeItTrustsItsStore() throws Exception {
+    try (TestCluster cluster = closedCluster(3)) {
+      change(
+          cluster.node("n1"),
+          AuthCommand.newBuilder().setDisable(AuthDisableRequest.getDefaultInstance()));
+      // The others might turn authentication on again while n1 is down.
+      NAMES.forEach(cluster::stop);
+      NodeOptions usual = Nodes.withRequestTimeout(rejoining(cluster, "n1"), Duration.ofHours(1));
+      var patient = usual.tuning().withElections(TestCluster.HEARTBEAT, Duration.ofSeconds(50));
+      RaftNode n1 =
+          (RaftNode) cluster.adopt("n1", Node.start(with(usual, usual.cluster(), patient)));
+      until("a readable store", () -> n1.replication.readiness().allows(Need.SERIALIZABLE_READ));
+      assertGetsNoKey(LocalPeer.unsecured(Greeting.STRANGER), cluster, "has not caught up");
+    }
+  }
+
+  @Test
+  void noNodeAddsItselfBeforeTheKeyIsRequired() throws Exception {
+    try (TestCluster cluster = TestCluster.startForReplicas(temp, 1)) {
+      NodeOptions options = with(cluster.joining("n1", Set.of()), true);
+      cluster.stop("n1");
+      // The member cannot store a key, so it stays at that step.
+      Files.createDirectories(cluster.data("n1").resolve("peer-key/obstacle"));
+      NodeOptions founder = with(options, cluster.founding(), options.tuning());
+      get(cluster.adopt("n1", Node.start(founder)).ready());
+      Enrolment.Builder replica =
+          Enrolment.newBuilder()
+              .setName("r1")
+              .setReplica(true)
+              .setToken(cluster.founding().token())
+              .addPeerUrls(cluster.reserve("r1").toString());
+      PeerResponse answer =
+          new ClusterProbe(LocalPeer.unsecured(Greeting.STRANGER))
+              .send(
+                  PeerUrls.address(cluster.peerUrl("n1")),
+                  PeerRequest.newBuilder().setEnrol(replica),
+                  TIMEOUT);
+      assertTrue(answer.getObstacle().contains("no peer key yet"), answer::toString);
+    }
+  }
+
+  @Test
   void anEmptyFirstFounderBeginsNoSecondCluster() throws Exception {
     try (TestCluster cluster = closedCluster(1)) {
       var add = MemberAddRequest.newBuilder().addPeerURLs(cluster.reserve("n2").toString());
@@ -355,6 +435,31 @@ final class PeerKeyIT {
       assertTrue(key(cluster.start("n1")).isClosed());
       awaitClosed(cluster);
       assertFalse(first.equals(key(cluster.node("n1")).fingerprint()));
+    }
+  }
+
+  @Test
+  void instancesNeedTheTokenOfAutomaticMembership() throws Exception {
+    try (Instances all = new Instances(temp)) {
+      all.start("a", "b", "c");
+      all.awaitMembers(3, 0);
+      all.store("a").put("secret", "1");
+      ClusterAuthIT.enable(all.node("a"));
+      for (String name : all.names()) {
+        until("a required key", () -> key(all.node(name)).isRequired());
+      }
+      AutoCluster other =
+          AutoCluster.of("other", all.settings.addresses()).withStartTimeout(Duration.ofSeconds(3));
+      var refusal = assertThrows(RuntimeException.class, () -> all.open("stranger", other));
+      assertTrue(String.valueOf(refusal.getMessage()).contains("token"), refusal::toString);
+
+      all.crash(List.of("c"));
+      FileTrees.delete(temp.resolve("c"));
+      all.start("c", "d");
+      for (String name : List.of("c", "d")) {
+        assertTrue(Await.answer("a read", () -> all.store(name).get("secret")).isPresent());
+        assertEquals(key(all.node("a")).fingerprint(), key(all.node(name)).fingerprint());
+      }
     }
   }
 

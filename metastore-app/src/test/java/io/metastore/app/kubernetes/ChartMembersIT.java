@@ -164,6 +164,45 @@ final class ChartMembersIT {
     }
   }
 
+  @Test
+  void thePasswordAdmitsNewVotersAndReadReplicasWithoutTls() throws Exception {
+    try (ChartProcesses release = new ChartProcesses(folder, false)) {
+      Files.writeString(
+          Files.createDirectory(folder.resolve("root")).resolve("password"), "secret");
+      release.render(
+          "enableAuthentication=true",
+          "rootPasswordSecret=root",
+          "replicaCount=1",
+          "readReplicas.count=1",
+          "settings.request-timeout=120000");
+      release.applyReplicas();
+      release.create(0);
+      assertRootReads(release, release.replica(0), "started before the voter");
+
+      release.scaleReplicas(0);
+      release.scaleReplicas(1);
+      assertRootReads(release, release.replica(0), "without its volume");
+
+      release.render("replicaCount=3");
+      release.reconcile();
+      assertRootReads(release, release.pod(2), "scaled up");
+    }
+  }
+
+  private static void assertRootReads(ChartProcesses release, Pod pod, String value) {
+    release.awaitAll("readinessProbe");
+    try (Metastore voter = asRoot(release.pod(0));
+        Metastore reader = asRoot(pod)) {
+      var unused = Await.answer("a put", () -> voter.put("key", value));
+      assertEquals(value, Await.answer("a get", () -> reader.get("key")).orElseThrow().valueText());
+    }
+  }
+
+  private static Metastore asRoot(Pod pod) {
+    String url = "http://" + pod.address() + ":" + pod.port("client");
+    return Metastore.remote(url).asUser("root", "secret").connect();
+  }
+
   private static void assertOnlyUsersAreServed(ChartProcesses release) {
     for (int ordinal = 0; ordinal < 3; ordinal++) {
       Pod pod = release.pod(ordinal);
@@ -171,8 +210,7 @@ final class ChartMembersIT {
       assertEquals(
           ErrorCode.USER_EMPTY,
           assertThrows(RefusedException.class, () -> anonymous.get("key")).code());
-      String url = "http://" + pod.address() + ":" + pod.port("client");
-      try (Metastore root = Metastore.remote(url).asUser("root", "secret").connect()) {
+      try (Metastore root = asRoot(pod)) {
         assertTrue(Await.answer("a get", () -> root.get("key")).isEmpty());
       }
     }

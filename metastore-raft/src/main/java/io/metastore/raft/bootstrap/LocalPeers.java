@@ -3,6 +3,7 @@ package io.metastore.raft.bootstrap;
 import io.metastore.api.net.Urls;
 import io.metastore.core.tls.TlsException;
 import io.metastore.protocol.logging.LogLine;
+import io.metastore.raft.directory.BlankDirectory;
 import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
@@ -13,6 +14,7 @@ import io.metastore.raft.transport.PeerTls;
 import io.metastore.raft.transport.PeerTransport;
 import io.metastore.raft.transport.PeerTransportProvider;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
@@ -37,8 +39,9 @@ public final class LocalPeers {
       throws StartException {
     Optional<PeerTransportProvider> provider = InstalledTransports.chosenBy(options);
     LocalPeer peer = open(options.member(), closing);
-    peer.keys().setMember(options.member());
-    PeerKeyFile.load(options.member().dataDirectory(), peer.keys());
+    Path directory = options.member().dataDirectory();
+    peer.keys().setMember(options.member(), () -> BlankDirectory.isOfFounder(directory));
+    PeerKeyFile.load(directory, peer.keys());
     peer.routes().advertise(options.member().advertisePeerUrls());
     options.cluster().initialCluster().values().forEach(peer.routes()::addUrls);
     if (provider.isEmpty() || options.member().peerSockets().isEmpty()) {

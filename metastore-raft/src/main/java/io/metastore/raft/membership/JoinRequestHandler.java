@@ -79,7 +79,7 @@ final class JoinRequestHandler {
   /**
    * Creates the handler.
    *
-   * @param authenticates returns true while authentication is on, and no peer key is required
+   * @param authenticates returns true while clients need a credential, and no peer key is required
    * @param version returns the cluster version
    */
   JoinRequestHandler(
@@ -300,7 +300,7 @@ final class JoinRequestHandler {
       return Optional.of(
           version.getAsInt() < ClusterVersion.V8.number()
               ? refusal("it has authentication, but no TLS between members; " + ADD_FIRST)
-              : retryLater("it has authentication, and has no peer key yet"));
+              : retryLater("its clients need a credential, and it has no peer key yet"));
     }
     return Optional.empty();
   }

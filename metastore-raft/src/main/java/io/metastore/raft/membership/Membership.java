@@ -37,7 +37,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Closing twice is harmless.
  */
 public final class Membership implements AutoCloseable {
-  private final PublishedViews views;
   private final MemberList members;
   private final ChangeTasks calls = new ChangeTasks();
   private final MemberChanges changes;
@@ -70,7 +69,6 @@ public final class Membership implements AutoCloseable {
       ScopeTimer timer) {
     this.options = options;
     this.identity = identity;
-    this.views = views;
     long self = identity.memberId();
     upgrades = new UpgradeFacade(self, consensus, views, peers);
     own = new OwnMembership(options, identity, log, views, consensus, upgrades);
@@ -146,13 +144,12 @@ public final class Membership implements AutoCloseable {
   /**
    * Starts the tasks that deal with nodes outside the cluster.
    *
-   * @param closed true if the peer port demands the peer key
+   * @param keyDue true if clients need a credential, but the peer port demands no key yet
    */
-  public void startProbing(TaskScope scope, ClusterProbe probe, BooleanSupplier closed) {
+  public void startProbing(TaskScope scope, ClusterProbe probe, BooleanSupplier keyDue) {
     // Instances must add themselves. Their token has no default, so it serves as their credential.
     // Once the peer key is required, only a node that has proved it can ask.
-    BooleanSupplier needsCredential =
-        () -> instances == null && views.auth().enabled() && !closed.getAsBoolean();
+    BooleanSupplier needsCredential = () -> instances == null && keyDue.getAsBoolean();
     joinRequests =
         new JoinRequestHandler(
             options, newMembers, needsCredential, upgrades::version, probe, scope);

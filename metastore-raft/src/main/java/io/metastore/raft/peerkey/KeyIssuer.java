@@ -14,7 +14,6 @@ import io.metastore.core.task.TaskScope;
 import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.options.RootPassword;
-import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.KeyApplicant;
 import io.metastore.raft.transport.Keyring;
 import io.metastore.raft.transport.LocalPeer;
@@ -36,8 +35,8 @@ import java.util.function.BooleanSupplier;
  *
  * <ul>
  *   <li>It has a peer certificate, the token of automatic membership, or the password of root.
- *   <li>It listens at the peer URL of a member that has not had the key: one that was just added,
- *       or one that did not run when the key was made.
+ *   <li>It listens at the peer URL of a member that has not had the key. That member has never run,
+ *       or the node has its data.
  *   <li>No client needs a credential any more.
  * </ul>
  *
@@ -92,8 +91,7 @@ public final class KeyIssuer implements Keyring.Issuer {
   }
 
   @Override
-  public CompletableFuture<KeyAnswer.Builder> answer(
-      KeyRequest request, Greeting from, InetAddress host) {
+  public CompletableFuture<KeyAnswer.Builder> answer(KeyRequest request, InetAddress host) {
     PeerKey.Held key = own.key().held().orElse(null);
     if (key == null) {
       return CompletableFuture.completedFuture(later("it has none itself"));
@@ -104,7 +102,7 @@ public final class KeyIssuer implements Keyring.Issuer {
     KeyApplicant node = new KeyApplicant(request, own, key);
     CompletableFuture<KeyAnswer.Builder> answer = new CompletableFuture<>();
     try {
-      scope.fork("key-request", () -> answer(node, from, host, answer));
+      scope.fork("key-request", () -> answer(node, host, answer));
     } catch (IllegalStateException stopping) {
       answer.complete(later("it stops"));
     }
@@ -112,13 +110,10 @@ public final class KeyIssuer implements Keyring.Issuer {
   }
 
   private void answer(
-      KeyApplicant node,
-      Greeting from,
-      InetAddress host,
-      CompletableFuture<KeyAnswer.Builder> answer)
+      KeyApplicant node, InetAddress host, CompletableFuture<KeyAnswer.Builder> answer)
       throws InterruptedException {
     try {
-      answer.complete(decide(node, from, host));
+      answer.complete(decide(node, host));
     } catch (RuntimeException e) {
       // No request of a stranger may stop this member.
       answer.completeExceptionally(e);
@@ -128,7 +123,7 @@ public final class KeyIssuer implements Keyring.Issuer {
     }
   }
 
-  private KeyAnswer.Builder decide(KeyApplicant node, Greeting from, InetAddress host)
+  private KeyAnswer.Builder decide(KeyApplicant node, InetAddress host)
       throws InterruptedException {
     if (own.keys().trustsCertificates()) {
       return node.give();
@@ -153,7 +148,7 @@ public final class KeyIssuer implements Keyring.Issuer {
     }
     Optional<Member> invited =
         table.members().stream()
-            .filter(member -> !table.isHolder(member.getID()) && isOf(node, from, member))
+            .filter(member -> !table.isHolder(member.getID()) && isOf(node, member))
             .findFirst();
     if (invited.isPresent() && node.request().getListening()) {
       return deliver(node, invited.get());
@@ -167,7 +162,7 @@ public final class KeyIssuer implements Keyring.Issuer {
 
   private boolean isStoreRecent() throws InterruptedException {
     if (!consensus.status().hasLeader()) {
-      return readable.getAsBoolean() && !views.isDistrusted();
+      return readable.getAsBoolean();
     }
     try {
       var unused = consensus.readBarrier().await(BARRIER_MAX).get();
@@ -202,9 +197,13 @@ public final class KeyIssuer implements Keyring.Issuer {
   }
 
   /** Returns true if a node claims to be a member. Only the delivery shows whether it is. */
-  private static boolean isOf(KeyApplicant node, Greeting from, Member member) {
-    return member.getID() == from.member()
-        || node.request().getPeerUrlsList().stream()
+  private static boolean isOf(KeyApplicant node, Member member) {
+    if (member.getID() == node.request().getMember()) {
+      return true;
+    }
+    // A server publishes its client URLs at its first start.
+    return member.getClientURLsCount() == 0
+        && node.request().getPeerUrlsList().stream()
             .limit(URLS_MAX)
             .map(URI::create)
             .anyMatch(url -> PeerUrls.of(member).stream().anyMatch(own -> areSame(url, own)));

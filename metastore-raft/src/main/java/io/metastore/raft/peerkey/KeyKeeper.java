@@ -98,12 +98,19 @@ public final class KeyKeeper {
     if (stored.getRequired()) {
       key.require(stored.getFingerprint());
     }
+    if (key.held().isEmpty() && KeyTable.read(views).isHolder(own.greeting().member())) {
+      LogLine.warn(LOG)
+          .addKeyValue("name", options.member().name())
+          .log(
+              "the file peer-key in the data directory is missing or damaged; if this member does"
+                  + " not become ready, stop it and copy that file from another member");
+    }
   }
 
   /**
    * Forks the task, and begins to answer requests for the key.
    *
-   * @param readable true if the store is older than neither the member's join nor its last run
+   * @param readable true if a member without a leader may decide by its store
    */
   public void start(TaskScope scope, PeerLink link, BooleanSupplier readable) {
     own.keys().setIssuer(new KeyIssuer(options.member(), own, views, consensus, readable, scope));
@@ -116,9 +123,11 @@ public final class KeyKeeper {
     chore.wake();
   }
 
-  /** Returns true if the peer port demands the key. */
-  public boolean isClosed() {
-    return key.isClosed();
+  /** Returns true if clients need a credential, but the peer port does not demand the key yet. */
+  public boolean isDue() {
+    KeyTable table = KeyTable.read(views);
+    boolean guards = table.guardsClients() || options.member().security().guardsClients();
+    return !key.isClosed() && (table.supported() ? guards : table.authenticates());
   }
 
   /** Reads the store, and obeys it if it requires the key. */

@@ -52,7 +52,7 @@ final class CalleeProof {
         return own.keys()
             .issuer()
             .orElseThrow(() -> new IOException("the member does not run yet"))
-            .answer(question.getRequest(), from, RefusalLog.host(remote))
+            .answer(question.getRequest(), RefusalLog.host(remote))
             .thenApply(this::logged);
       }
       case STEP_NOT_SET -> throw Misfits.noMember();

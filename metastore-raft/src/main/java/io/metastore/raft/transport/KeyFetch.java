@@ -124,6 +124,7 @@ public final class KeyFetch {
     KeyRequest.Builder request =
         KeyRequest.newBuilder()
             .setNonce(nonce)
+            .setMember(keys.isBlank() ? 0 : own.greeting().member())
             .addAllPeerUrls(own.routes().advertised().stream().map(URI::toString).toList())
             .setWantsSalt(password.isPresent());
     Optional<Secret> credential = keys.token();

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,13 +21,13 @@ public final class Keyring {
   @FunctionalInterface
   public interface Issuer {
     /** Answers a request from a host. */
-    CompletableFuture<KeyAnswer.Builder> answer(
-        KeyRequest request, Greeting from, InetAddress host);
+    CompletableFuture<KeyAnswer.Builder> answer(KeyRequest request, InetAddress host);
   }
 
   private final Map<Long, PeerKey> keys = new ConcurrentHashMap<>();
   private final KeyFetch fetch = new KeyFetch(this);
-  // These three are set once, while the member starts.
+  // These four are set once, while the member starts.
+  private volatile BooleanSupplier blank = () -> false;
   private volatile @Nullable MemberOptions member;
   private volatile @Nullable Secret token;
   private volatile @Nullable Issuer issuer;
@@ -38,9 +39,14 @@ public final class Keyring {
     return keys.computeIfAbsent(cluster, PeerKey::new);
   }
 
-  /** Sets the member's peer port and credentials, before the first connection. */
-  public void setMember(MemberOptions options) {
+  /**
+   * Sets the member's peer port and credentials, before the first connection.
+   *
+   * @param isBlank returns true while the member has only derived its id, and has no data
+   */
+  public void setMember(MemberOptions options, BooleanSupplier isBlank) {
     member = options;
+    blank = isBlank;
   }
 
   /** Makes the token of automatic membership a credential, before the first connection. */
@@ -65,6 +71,10 @@ public final class Keyring {
 
   Optional<MemberOptions> member() {
     return Optional.ofNullable(member);
+  }
+
+  boolean isBlank() {
+    return blank.getAsBoolean();
   }
 
   Optional<Secret> token() {

@@ -9,6 +9,8 @@ import io.metastore.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,6 +53,26 @@ final class PeerKeyServerIT {
         assertEquals(
             "value", Await.answer("a read", () -> root.get("secret")).orElseThrow().valueText());
       }
+    }
+  }
+
+  @Test
+  void aMemberNamesItsDamagedKeyFileAndRunsWithACopy() throws Exception {
+    try (ServerProcesses members = ServerProcesses.plan(folder, ServerProcesses.THREE)) {
+      for (String member : members.names()) {
+        members.launch(member, password("right"));
+      }
+      for (String member : members.names()) {
+        members.awaitReady(member);
+        members.process(member).awaitLine(CLOSED);
+      }
+      members.stop("n3");
+      Path key = Files.writeString(members.data("n3").resolve("peer-key"), "damaged");
+      members.launch("n3").awaitLine("peer-key in the data directory is missing or damaged");
+      members.process("n3").kill();
+      Files.copy(members.data("n1").resolve("peer-key"), key, StandardCopyOption.REPLACE_EXISTING);
+      members.launch("n3");
+      members.awaitReady("n3");
     }
   }
 

@@ -89,17 +89,25 @@ final class StaleMemberIT {
 
   /** Starts a cluster of one member with authentication. Its front end sees none while it lags. */
   private ManagedChannel startFirst() throws Exception {
-    ManagedChannel channel =
-        start(
-            "n1",
-            Map.of(
-                "listen-peer-urls", firstPeerUrl,
-                "initial-advertise-peer-urls", firstPeerUrl,
-                "request-timeout", "60000"),
-            options -> {
-              first.complete(Node.start(options));
-              return lagging(first.join());
-            });
+    ManagedChannel channel = startFirstOpen();
+    enableAuthentication();
+    return channel;
+  }
+
+  private ManagedChannel startFirstOpen() throws Exception {
+    return start(
+        "n1",
+        Map.of(
+            "listen-peer-urls", firstPeerUrl,
+            "initial-advertise-peer-urls", firstPeerUrl,
+            "request-timeout", "60000"),
+        options -> {
+          first.complete(Node.start(options));
+          return lagging(first.join());
+        });
+  }
+
+  private void enableAuthentication() throws Exception {
     for (AuthCommand.Builder command :
         List.of(
             AuthCommand.newBuilder().setUserAdd(AuthUserAddRequest.newBuilder().setName("root")),
@@ -114,7 +122,6 @@ final class StaleMemberIT {
               .change(Identity.TRUSTED, command.build(), Message.class, TIMEOUT)
               .get();
     }
-    return channel;
   }
 
   /** Returns a node whose newest users are those of an empty store, until a snapshot is opened. */
@@ -158,7 +165,7 @@ final class StaleMemberIT {
 
   @Test
   void aNewMemberThatHasNoEntriesServesOnlyItsStatus() throws Exception {
-    var unused = startFirst();
+    var unused = startFirstOpen();
     // The new member listens on another port, so the leader's entries never arrive.
     String advertised = url(FreePorts.next());
     MemberAddRequest add = MemberAddRequest.newBuilder().addPeerURLs(advertised).build();
@@ -178,6 +185,8 @@ final class StaleMemberIT {
                 "request-timeout",
                 "300"),
             Node::start);
+    // Any earlier, the new member would wait for the peer key, and open no port for clients.
+    enableAuthentication();
     MaintenanceGrpc.MaintenanceBlockingStub maintenance = MaintenanceGrpc.newBlockingStub(channel);
     assertTrue(maintenance.status(StatusRequest.getDefaultInstance()).hasHeader());
     RangeRequest range = RangeRequest.newBuilder().setKey(KEY).setSerializable(true).build();

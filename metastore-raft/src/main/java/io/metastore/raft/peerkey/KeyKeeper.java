@@ -72,11 +72,12 @@ public final class KeyKeeper {
   private final ClusterLog log;
   private final PeerKey key;
   private final Chore chore = new Chore();
-  // These four belong to the task, once it runs.
+  // These five belong to the task, once it runs.
   private Optional<PeerKey.Held> saved = Optional.empty();
   private PeerKeyRecord seen = PeerKeyRecord.getDefaultInstance();
   private long seenNanos = System.nanoTime();
   private boolean warned;
+  private boolean warnedOfLoss;
 
   /** Closes the peer port if the store requires a key. Call it before the port opens. */
   public KeyKeeper(
@@ -97,13 +98,6 @@ public final class KeyKeeper {
     PeerKeyRecord stored = views.query(PeerKeyTable::record);
     if (stored.getRequired()) {
       key.require(stored.getFingerprint());
-    }
-    if (key.held().isEmpty() && KeyTable.read(views).isHolder(own.greeting().member())) {
-      LogLine.warn(LOG)
-          .addKeyValue("name", options.member().name())
-          .log(
-              "the file peer-key in the data directory is missing or damaged; if this member does"
-                  + " not become ready, stop it and copy that file from another member");
     }
   }
 
@@ -159,6 +153,7 @@ public final class KeyKeeper {
       boolean lacks = table.hasKey() && !key.isRequired() && !hasKeyOf(table);
       if (lacks) {
         fetch(table);
+        warnIfLost(table);
       }
       boolean reports = report(table, link);
       return lead(follow()) || reports || lacks || demander.isPresent();
@@ -299,6 +294,17 @@ public final class KeyKeeper {
           .log(
               "clients need a credential, but the peer port admits anybody until the upgrade is"
                   + " finalized; run `metastore upgrade finalize`");
+    }
+  }
+
+  private void warnIfLost(KeyTable table) {
+    if (!warnedOfLoss && key.held().isEmpty() && table.isHolder(own.greeting().member())) {
+      warnedOfLoss = true;
+      LogLine.warn(LOG)
+          .addKeyValue("name", options.member().name())
+          .log(
+              "the file peer-key in the data directory is missing or damaged; if this member does"
+                  + " not become ready, stop it and copy that file from another member");
     }
   }
 

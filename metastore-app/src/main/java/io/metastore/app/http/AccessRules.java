@@ -81,7 +81,7 @@ public final class AccessRules implements Endpoint {
                   .formatted(listed, CORS)));
     } else if (!BrowserRequests.isOfBrowser(call)) {
       pass(exchange);
-    } else if (BrowserRequests.hasVerifiedHost(call) || isKnown(host)) {
+    } else if (BrowserRequests.hasVerifiedHost(exchange) || isKnown(host)) {
       // Over plain HTTP, the request for a foreign page's script or frame looks like one of ours.
       exchange.addHeader("cross-origin-resource-policy", "same-origin");
       exchange.addHeader(HttpHeaderNames.X_FRAME_OPTIONS, "DENY");

@@ -18,8 +18,9 @@ final class BrowserRequests {
   /** Returns true if a request comes from a browser, even if a page has tried to hide that. */
   static boolean isOfBrowser(HttpCall call) {
     String agent = call.header(HttpHeaderNames.USER_AGENT);
-    if (call.headers().contains(SITE)
-        || (agent.startsWith("Mozilla/") && !agent.contains("PowerShell/"))) {
+    // Monitors and the libraries of Windows also call themselves Mozilla.
+    boolean borrowed = agent.contains("(compatible;") || agent.contains("PowerShell/");
+    if (call.headers().contains(SITE) || (agent.startsWith("Mozilla/") && !borrowed)) {
       return true;
     }
     // Firefox lets a page replace the user agent and the languages, but not remove them. Node's
@@ -55,9 +56,12 @@ final class BrowserRequests {
    * Returns true if the browser has checked a certificate for the host, ours or that of a proxy, or
    * calls its own machine. Then no stranger has chosen the host's address.
    */
-  static boolean hasVerifiedHost(HttpCall call) {
+  static boolean hasVerifiedHost(HttpExchange exchange) {
+    HttpCall call = exchange.call();
+    // A page with TLS can open only a WebSocket with TLS, but it can send a form without.
     return call.client().tls().isPresent()
         || call.headers().contains(SITE)
-        || call.header(HttpHeaderNames.ORIGIN).startsWith("https://");
+        || (exchange.asksForWebSocket()
+            && call.header(HttpHeaderNames.ORIGIN).startsWith("https://"));
   }
 }

@@ -2,6 +2,7 @@ package io.metastore.app.server;
 
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
+import io.metastore.api.net.HostPort;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.app.audit.AuditLine;
 import io.metastore.app.audit.AuditLog;
@@ -210,7 +211,8 @@ public final class Server implements AutoCloseable {
   private static List<String> hostNames(ServerConfig.MemberSettings member) {
     return Stream.of(member.advertiseClientUrls(), member.advertisePeerUrls())
         .flatMap(List::stream)
-        .flatMap(url -> Stream.ofNullable(url.getHost()))
+        .flatMap(url -> HostPort.in(url).stream())
+        .map(HostPort::host)
         .toList();
   }
 

@@ -130,6 +130,8 @@ final class AccessRulesTest {
           GET ; page.example:2379      ; user-agent: Mozilla/5.0
           GET ; 127.0.0.1.page.example ; BROWSER
           PUT ; page.example:2379      ; BROWSER|origin: http://page.example:2379
+          POST; page.example:2379      ; BROWSER|origin: https://page.example:2379
+          GET ; page.example:2379      ; 'user-agent: Mozilla/5.0 (compatible; x)|accept-language: en'
           GET ; page.example:2379      ; BROWSER|SOCKET|origin: http://page.example:2379
           GET ; page.example:2379      ; user-agent: node|accept-language:|accept-encoding: identity
           """)
@@ -167,6 +169,8 @@ final class AccessRulesTest {
         "user-agent: node|accept-language: *|sec-fetch-mode: cors|accept-encoding: gzip, deflate",
         "user-agent: Deno/2.1.4|accept-language: *|accept-encoding: gzip,br",
         "user-agent: Mozilla/5.0 (Windows NT; Windows NT 10.0; en-US) WindowsPowerShell/5.1",
+        "user-agent: Mozilla/5.0 (compatible; PRTG Network Monitor (www.paessler.com); Windows)",
+        "user-agent: Mozilla/4.0 (compatible; Win32; WinHttp.WinHttpRequest.5)",
         "SOCKET|origin: http://proxy.example:2379",
         "SOCKET|origin: http://localhost/|user-agent: Go-http-client/1.1"
       })

@@ -27,7 +27,7 @@ final class ForeignPagesTest {
     Map<String, List<String>> settings =
         Map.of(
             "listen-metrics-urls", List.of("http://127.0.0.1:" + metrics),
-            "advertise-client-urls", List.of("http://own.example:2379"));
+            "advertise-client-urls", List.of("http://own.example:2379,http://app_store_1:2379"));
     try (RestServer server = new RestServer(folder, settings)) {
       server.sendText("PUT", "/kv/a", "secret");
       for (var door : Map.of(server.address().getPort(), "/kv/a", metrics, "/metrics").entrySet()) {
@@ -36,6 +36,7 @@ final class ForeignPagesTest {
         assertEquals(403, status(port, path, "origin", "http://page.example"), path);
         assertEquals(421, status(port, path, ":authority", "page.example"), path);
         assertEquals(200, status(port, path, ":authority", "own.example:2379"), path);
+        assertEquals(200, status(port, path, ":authority", "app_store_1:2379"), path);
       }
     }
   }

@@ -34,8 +34,11 @@ final class AuthSettings {
 
   private static final Duration JWT_TTL_DEFAULT = Duration.ofMinutes(5);
 
-  /** ETCD_ROOT_PASSWORD belongs to Bitnami's scripts, which add root through the open store. */
-  private static final Pattern ROOT_PASSWORD = Pattern.compile("(?i)^(?!ETCD_ROOT_).*root.?pass");
+  /**
+   * Variables such as ETCD_ROOT_PASSWORD belong to scripts that add root through the open store.
+   */
+  private static final Pattern ROOT_PASSWORD =
+      Pattern.compile("(?i)^(?!ETCD(?!_INITIAL_)).*root.?pass");
 
   static final Setting<Path> ROOT_PASSWORD_FILE =
       new Setting<>(

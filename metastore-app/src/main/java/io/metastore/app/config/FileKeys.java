@@ -50,8 +50,7 @@ final class FileKeys {
           AutoClusterSettings.JOIN_ONLY,
           AutoClusterSettings.MIN_VOTERS,
           DiscoverySettings.DISCOVERY_SRV,
-          HttpSettings.HOST_WHITELIST,
-          HttpSettings.CORS);
+          HttpSettings.HOST_WHITELIST);
 
   private FileKeys() {}
 

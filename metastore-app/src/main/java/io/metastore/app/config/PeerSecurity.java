@@ -25,7 +25,9 @@ public record PeerSecurity(PortTls port) {
         PortTls.of(found, TlsFlags.PEERS, dataDirectory.resolve("fixtures").resolve("peer"));
     port.check(TlsFlags.PEERS, found.value(Settings.LISTEN_PEER_URLS), List.of(listen));
     // The authorities also serve to verify members with TLS, while a cluster switches to it.
-    if (!Urls.isSecure(listen) && found.get(TlsFlags.PEERS.required)) {
+    if (!Urls.isSecure(listen)
+        && found.get(TlsFlags.PEERS.required)
+        && !hasPeerKey(found, dataDirectory)) {
       throw found
           .value(TlsFlags.PEERS.required)
           .refuse(
@@ -41,6 +43,12 @@ public record PeerSecurity(PortTls port) {
       port = port.withTrust(TrustOptions::withSourceChecked);
     }
     return new PeerSecurity(port);
+  }
+
+  /** Returns true if clients need a credential, so that the peer key keeps strangers out. */
+  private static boolean hasPeerKey(Resolution found, Path dataDirectory) throws ConfigException {
+    return found.present(AuthSettings.ROOT_PASSWORD_FILE)
+        || ClientSecurity.of(found, dataDirectory).demandsCertificates();
   }
 
   /**

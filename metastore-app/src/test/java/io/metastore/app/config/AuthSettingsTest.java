@@ -41,6 +41,7 @@ final class AuthSettingsTest {
         List.of(
             Map.of("METASTORE_INITIAL_ROOT_PASSWORD_FILE", ""),
             Map.of("METASTORE_INITIAL_ROOT_PASSWORD", "geheim"),
+            Map.of("ETCD_INITIAL_ROOT_PASSWORD", "geheim"),
             Map.of("METASTORE_ROOT_PASSWORD", "geheim"))) {
       String mistake = mistake(Map.of(), variables).orElseThrow();
       assertTrue(mistake.startsWith(variables.keySet().iterator().next()), mistake);
@@ -50,6 +51,7 @@ final class AuthSettingsTest {
     Path file = Files.writeString(folder.resolve("m.yaml"), "initial-root-password-file:\n");
     assertTrue(mistake(Map.of("config-file", List.of(file.toString())), Map.of()).isPresent());
     assertEquals(Optional.empty(), mistake(Map.of(), Map.of("ETCD_ROOT_PASSWORD", "of Bitnami")));
+    assertEquals(Optional.empty(), mistake(Map.of(), Map.of("ETCDCTL_ROOT_PASSWORD", "a script")));
   }
 
   private static Optional<String> mistake(

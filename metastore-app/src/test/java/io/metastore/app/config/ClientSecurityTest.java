@@ -24,6 +24,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests of the settings for TLS on the ports for clients and metrics. */
 final class ClientSecurityTest {
@@ -204,6 +205,22 @@ final class ClientSecurityTest {
                     "peer-trusted-ca-file=/ca",
                     "peer-client-cert-auth=true"));
     assertTrue(refusal.toString().contains("checks nobody at http://"), refusal::toString);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"trusted-ca-file=/ca", "initial-root-password-file=/p"})
+  void peerUrlWithoutTlsIsAllowedWhereThePeerKeyClosesIt(String credential) throws Exception {
+    ServerConfig config =
+        config(
+            "listen-client-urls=https://127.0.0.1:1",
+            "cert-file=/c",
+            "key-file=/k",
+            credential,
+            "peer-cert-file=/c",
+            "peer-key-file=/k",
+            "peer-trusted-ca-file=/ca",
+            "peer-client-cert-auth=true");
+    assertEquals("http", config.member().peerUrls().getFirst().getScheme());
   }
 
   @Test

@@ -132,7 +132,7 @@ final class CheckpointBackupIT {
   }
 
   @Test
-  void anUnfinishedUpgradeKeepsTheOldFormatAlsoAfterARestore() throws Exception {
+  void aRestoreKeepsAnUpgradeUnfinishedUnlessTheRevisionJumps() throws Exception {
     NodeOptions options = original();
     try (Node node = Nodes.startReady(options)) {
       Nodes.get(node.ready());
@@ -144,13 +144,22 @@ final class CheckpointBackupIT {
       store.flush();
     }
     NodeOptions restored = Nodes.options(temp.resolve("restored"), "rocksdb");
+    NodeOptions jumped = Nodes.options(temp.resolve("jumped"), "rocksdb");
+    long first;
     try (Node node = Nodes.startReady(options)) {
+      first = Nodes.put(node, "a", "0");
+      Nodes.put(node, "a", "1");
       restore(restored).run(save(node), 0);
+      restore(jumped).run(save(node), MemberRestore.JUMP);
     }
     try (Node node = Nodes.startReady(restored)) {
       Nodes.get(node.ready());
       assertFalse(save(node).isCheckpoint());
       assertEquals(5, node.upgrades().version());
+    }
+    try (Node node = Nodes.startReady(jumped)) {
+      assertEquals("0", RevisionJumpIT.valueAt(node, first));
+      assertEquals(ClusterVersion.NEWEST.number(), node.upgrades().version());
     }
   }
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Only a finalization raises the cluster version. No recovery does. */
+/** A finalization and a forced cluster raise the cluster version. Nothing automatic does. */
 @Tag("faults")
 class FinalizationIT {
   private static final ClusterVersion OLD = ClusterVersion.V5;
@@ -68,12 +68,17 @@ class FinalizationIT {
   }
 
   @Test
-  void aForcedClusterKeepsTheVersion() throws Exception {
+  void aForcedClusterRaisesTheVersionInOrderToKeepItsHistory() throws Exception {
     try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
       cluster.awaitPublished();
+      long first = Nodes.put(cluster.node("n1"), "a", "0");
+      Nodes.put(cluster.node("n1"), "a", "1");
       List.of("n1", "n2", "n3").forEach(cluster::stop);
       makeOld(cluster.data("n1"), "memory");
-      assertOld(cluster.startForced("n1"));
+      Node sole = cluster.startForced("n1");
+      Nodes.get(sole.ready());
+      assertEquals("0", RevisionJumpIT.valueAt(sole, first));
+      assertEquals(NEWEST, sole.upgrades().version());
     }
   }
 

@@ -112,7 +112,7 @@ class RevisionJumpIT {
     }
   }
 
-  private static String valueAt(Node node, long revision) throws Exception {
+  static String valueAt(Node node, long revision) throws Exception {
     var range =
         RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).setRevision(revision);
     return Nodes.get(node.store().range(range.build(), TIMEOUT))

@@ -313,10 +313,10 @@ public record MemberRestore(
 
   /**
    * Returns the version of a restored cluster. A restore during an upgrade from version 5 or later
-   * does not finalize it, unless the founders must know the jump at the first log entry.
+   * does not finalize it, unless all members must know the gap of a jump.
    */
-  private VersionRecord version(BackupHeader backup, NewRevision rule) {
-    ClusterVersion kept = rule.jumps() && !isOnlyFounder() ? ClusterVersion.V8 : ClusterVersion.V5;
+  private static VersionRecord version(BackupHeader backup, NewRevision rule) {
+    ClusterVersion kept = rule.jumps() ? ClusterVersion.V8 : ClusterVersion.V5;
     return backup.getVersion().getNumber() >= kept.number()
         ? backup.getVersion()
         : ClusterVersion.NEWEST.record();

@@ -5,9 +5,11 @@ import io.metastore.api.file.DurableFiles;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.apply.LocalProposals;
 import io.metastore.core.apply.StateMachine;
+import io.metastore.core.member.StoredVersion;
 import io.metastore.core.mvcc.RevisionJump;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.mvcc.StoredDescent;
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.backup.NewRevision;
@@ -122,8 +124,12 @@ final class SoleMember {
         state = store.state();
       }
       StoredDescent.leave(engine, directory.identity().clusterId());
-      // The revisions of a migration are those of its source.
-      return state.isMirror() ? state : NewRevision.of(MemberRestore.JUMP).jumpNow(engine);
+      if (state.isMirror()) {
+        return state; // The revisions of a migration are those of its source.
+      }
+      // An older version would cost the history, of which this may be the last copy.
+      StoredVersion.raise(engine, ClusterVersion.V8);
+      return NewRevision.of(MemberRestore.JUMP).jumpNow(engine);
     }
   }
 }

@@ -2,8 +2,10 @@ package io.metastore.core.member;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.metastore.api.storage.Keyspace;
+import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageView;
+import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.mvcc.OverlayView;
 import io.metastore.core.version.ClusterVersion;
@@ -35,6 +37,19 @@ public final class StoredVersion {
               });
       view.put(Keyspace.MEMBER, KEY, version.toByteArray());
     }
+  }
+
+  /** Raises the version of a store that no member runs on, durably, unless it is high enough. */
+  public static void raise(StorageEngine engine, ClusterVersion version) {
+    try (StorageView view = engine.view()) {
+      if (of(view).getNumber() >= version.number()) {
+        return;
+      }
+    }
+    WriteBatch batch = new WriteBatch();
+    batch.put(Keyspace.MEMBER, KEY, version.record().toByteArray());
+    engine.commit(batch);
+    engine.flush();
   }
 
   private static VersionRecord decode(byte[] encoded) {

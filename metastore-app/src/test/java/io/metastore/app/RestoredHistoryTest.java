@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Administration;
 import io.metastore.api.Bytes;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions;
@@ -18,6 +19,9 @@ import io.metastore.api.error.RefusedException;
 import io.metastore.protocol.history.KeyHistory;
 import io.metastore.protocol.history.PrefixChanges;
 import io.metastore.testkit.Await;
+import io.metastore.testkit.network.FreePorts;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +52,9 @@ class RestoredHistoryTest {
       if (life > 0) {
         Administration.restoreSnapshot(temp.resolve("backup" + (life - 1)), options);
       }
-      try (Metastore store = Metastore.open(options)) {
+      int port = FreePorts.next();
+      var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+      try (Metastore store = EmbeddedSetup.of(options).servingClients(address).open()) {
         for (int i = 0; i < writes[life]; i++) {
           kept.add(put(store));
         }
@@ -57,6 +63,7 @@ class RestoredHistoryTest {
           kept.removeFirst();
         }
         assertHistory(store);
+        assertKeptByNumber(store, port);
         store.admin().saveSnapshot(temp.resolve("backup" + life));
         lost.add(put(store));
       }
@@ -98,6 +105,19 @@ class RestoredHistoryTest {
       long atThatTime = store.revisionAt(Objects.requireNonNull(origins.get(revision)).time());
       assertEquals(
           revision, store.range(Range.of(KEY).at(atThatTime)).first().orElseThrow().modRevision());
+    }
+  }
+
+  private void assertKeptByNumber(Metastore store, int port) {
+    for (int keep = 0; keep < kept.size(); keep++) {
+      Command dry =
+          Command.inThisJvm(
+              "compact", "--keep=" + keep, "--dry-run", "--endpoints=http://127.0.0.1:" + port);
+      assertEquals(0, dry.exitCode(), dry::toString);
+      long mark = Long.parseLong(dry.output().replaceAll("\\D", ""));
+      assertEquals(
+          kept.reversed().get(keep),
+          store.range(Range.of(KEY).at(mark)).first().orElseThrow().modRevision());
     }
   }
 

@@ -14,6 +14,7 @@ import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.CompactionRequest;
+import io.metastore.core.mvcc.RevisionGaps;
 import io.metastore.core.quota.ContentSize;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.task.Chore;
@@ -104,7 +105,9 @@ public final class StoreMaintenance {
               options.compactionPeriod(), views.state().revision(), System.nanoTime(), past));
     }
     return options.compactionRevisions() > 0
-        ? Optional.of(new RevisionCompaction(options.compactionRevisions()))
+        ? Optional.of(
+            new RevisionCompaction(
+                options.compactionRevisions(), () -> views.query(RevisionGaps::of)))
         : Optional.empty();
   }
 

@@ -1,11 +1,13 @@
 package io.metastore.core.compact;
 
+import io.metastore.core.mvcc.RevisionGaps;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /**
  * Automatic compaction that keeps a number of revisions. Every five minutes it compacts at the
- * revision that lies this number behind the newest one.
+ * revision that lies this number behind the newest one. Those of a gap do not count.
  *
  * <p>Source: etcd {@code server/etcdserver/api/v3compactor/revision.go}.
  */
@@ -13,6 +15,7 @@ public final class RevisionCompaction implements AutoCompaction {
   private static final Duration INTERVAL = Duration.ofMinutes(5);
 
   private final long retention;
+  private final Supplier<RevisionGaps> gaps;
   private long lastRevision;
 
   /**
@@ -20,8 +23,9 @@ public final class RevisionCompaction implements AutoCompaction {
    *
    * @param retention number of revisions to keep, more than 0
    */
-  public RevisionCompaction(long retention) {
+  public RevisionCompaction(long retention, Supplier<RevisionGaps> gaps) {
     this.retention = retention;
+    this.gaps = gaps;
   }
 
   @Override
@@ -31,7 +35,7 @@ public final class RevisionCompaction implements AutoCompaction {
 
   @Override
   public OptionalLong tick(long revision, boolean leader, long nowNanos) {
-    long candidate = revision - retention;
+    long candidate = gaps.get().back(revision, retention);
     return leader && candidate > 0 && candidate != lastRevision
         ? OptionalLong.of(candidate)
         : OptionalLong.empty();

@@ -37,6 +37,17 @@ public record RevisionGaps(List<RevisionGap> gaps) {
     return revision;
   }
 
+  /** Returns the revision that is a number of writes before the store's newest one. */
+  public long back(long newest, long writes) {
+    long revision = newest - writes;
+    for (RevisionGap gap : gaps.reversed()) {
+      if (revision > 0 && revision < gap.getTo()) {
+        revision -= gap.getTo() - gap.getFrom();
+      }
+    }
+    return revision;
+  }
+
   /** Returns the newest revision up to a given one that no jump has made or passed. */
   public long lastWritten(long revision) {
     long written = revision;

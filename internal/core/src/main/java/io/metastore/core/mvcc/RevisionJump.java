@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  * time tells two restores apart. So the store jumps to the <em>revision of the clock</em>, which
  * grows faster than any cluster writes. No revision is above the clock's at the time when it is
  * given out, and so a jump passes all earlier revisions. Those count as {@linkplain RevisionGaps
- * compacted}, so that a client with a lost revision gets an error. Gaps need cluster version
- * 8. An automatic recovery must not raise an older version, and compacts the whole history instead.
+ * compacted}, so that a client with a lost revision gets an error. Gaps need cluster version 8. An
+ * automatic recovery must not raise an older version, and compacts the whole history instead.
  *
  * <p>The only founder of a cluster jumps before it starts. Several founders must have the same
  * store, but restore at different times. Their stores wait for the time of the first log entry.

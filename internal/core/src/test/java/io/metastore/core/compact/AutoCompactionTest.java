@@ -2,9 +2,14 @@ package io.metastore.core.compact;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.metastore.core.message.RevisionGap;
+import io.metastore.core.mvcc.RevisionGaps;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests of automatic compaction. Ten revisions are written between two ticks. */
 final class AutoCompactionTest {
@@ -71,7 +76,7 @@ final class AutoCompactionTest {
 
   @Test
   void revisionsAreKeptByNumber() {
-    AutoCompaction policy = new RevisionCompaction(15);
+    AutoCompaction policy = new RevisionCompaction(15, () -> new RevisionGaps(List.of()));
     assertEquals(Duration.ofMinutes(5), policy.interval());
     assertEquals(
         OptionalLong.empty(), tick(policy, true), "there are fewer revisions than to keep");
@@ -81,5 +86,17 @@ final class AutoCompactionTest {
     assertEquals(OptionalLong.empty(), tick(policy, true), "nothing was written since");
     assertEquals(OptionalLong.empty(), tick(policy, false));
     assertEquals(OptionalLong.of(26), tick(policy, true));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, 9001", "5, 9000", "6, 1002", "8, 1000", "9, 39", "47, 1", "48, 0", "9004, 0"})
+  void theRevisionsOfAGapDoNotCountAsKept(long retention, long mark) {
+    // Written: up to 40, 1001 to 1003, and 9001 to 9005.
+    var gaps =
+        new RevisionGaps(
+            List.of(
+                RevisionGap.newBuilder().setFrom(40).setTo(1000).build(),
+                RevisionGap.newBuilder().setFrom(1003).setTo(9000).build()));
+    assertEquals(mark, new RevisionCompaction(retention, () -> gaps).tick(9005, true, 0).orElse(0));
   }
 }

@@ -18,7 +18,7 @@ import java.time.Duration;
  *
  * @param key any key that the caller may read; it need not exist
  */
-record ReadableRevisions(Metastore store, Bytes key) {
+public record ReadableRevisions(Metastore store, Bytes key) {
   private static final Duration ANSWER_MAX = Duration.ofMinutes(1);
 
   /** Returns the first readable revision from a given one on, which must not be in the future. */
@@ -40,6 +40,20 @@ record ReadableRevisions(Metastore store, Bytes key) {
         case WatchOutcome.Failed failed -> throw failed.cause();
       };
     }
+  }
+
+  /** Returns the revision that is a number of writes before the newest one, but at least 1. */
+  public long back(long newest, long writes) {
+    long revision = Math.max(1, newest - writes);
+    long oldest = from(1);
+    while (revision >= oldest) {
+      long end = from(revision);
+      if (end == revision) {
+        break;
+      }
+      revision = Math.max(1, before(revision, oldest) - (end - revision));
+    }
+    return revision;
   }
 
   /** Returns the revision before the gap that has {@code lost}, but at least {@code oldest - 1}. */

@@ -1,8 +1,10 @@
 package io.metastore.tools.command;
 
+import io.metastore.api.Bytes;
 import io.metastore.api.Metastore;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
+import io.metastore.protocol.history.ReadableRevisions;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.OutputRow;
 import java.io.IOException;
@@ -38,7 +40,8 @@ final class CompactionCommand extends ConnectedCommand {
     if (revision != null && keep == null) {
       mark = PastPoint.revision(store, out(), "<revision>", revision, 1);
     } else if (keep != null && revision == null) {
-      mark = Math.max(1, store.status().revision() - Notation.atLeast(0, "--keep", keep));
+      long writes = Notation.atLeast(0, "--keep", keep);
+      mark = new ReadableRevisions(store, Bytes.of("\0")).back(store.status().revision(), writes);
     } else {
       throw CommandFailure.usage("give either a revision or --keep");
     }

@@ -43,7 +43,7 @@ export function Failure({ error }) {
     403: ['Not permitted', 'An administrator can give your user a role with this permission.'],
     409: ['Conflict'],
     410: error.message.includes('compacted')
-      ? ['Compaction has removed this revision', `The oldest one left is ${oldest}.`]
+      ? ['Compaction or a restore has removed this revision', oldest ? `The oldest one left is ${oldest}.` : '']
       : ['No revision is known for this time'],
     412: ['Somebody has changed this key', 'Nothing was written. Look at it again.'],
     414: ['The key is too long for an address', 'Use the command line client for it.'],

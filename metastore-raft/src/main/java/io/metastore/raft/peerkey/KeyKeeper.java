@@ -36,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,7 +74,7 @@ public final class KeyKeeper {
   private final PeerKey key;
   private final Chore chore = new Chore();
   // These five belong to the task, once it runs.
-  private Optional<PeerKey.Held> saved = Optional.empty();
+  private PeerKey.@Nullable Held saved;
   private PeerKeyRecord seen = PeerKeyRecord.getDefaultInstance();
   private long seenNanos = System.nanoTime();
   private boolean warned;
@@ -173,9 +174,9 @@ public final class KeyKeeper {
 
   private void save() throws IOException {
     Optional<PeerKey.Held> held = key.held();
-    if (held.isPresent() && !held.equals(saved)) {
+    if (held.isPresent() && !held.get().equals(saved)) {
       PeerKeyFile.save(directory, held.get());
-      saved = held;
+      saved = held.get();
       if (held.get().required()) {
         LogLine.info(LOG)
             .addKeyValue("name", options.member().name())
@@ -226,7 +227,7 @@ public final class KeyKeeper {
   private boolean report(KeyTable table, PeerLink link)
       throws IOException, InterruptedException, ExecutionException, TimeoutException {
     save();
-    boolean proven = saved.isEmpty() || key.isClosed() || link.prove(CALL_MAX);
+    boolean proven = saved == null || key.isClosed() || link.prove(CALL_MAX);
     KeyHolder stored = table.holders().get(own.greeting().member());
     if (stored == null) {
       return false;
@@ -234,7 +235,7 @@ public final class KeyKeeper {
     KeyHolder.Builder now =
         stored.toBuilder().setGuardsClients(options.member().security().guardsClients());
     if (proven || hasWaited()) {
-      now.setFingerprint(saved.map(held -> held.secret().fingerprint()).orElse(ByteString.EMPTY));
+      now.setFingerprint(saved == null ? ByteString.EMPTY : saved.secret().fingerprint());
     }
     if (now.build().equals(stored)) {
       return !proven;

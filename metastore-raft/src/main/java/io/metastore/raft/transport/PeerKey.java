@@ -31,6 +31,8 @@ public final class PeerKey {
   private final AtomicReference<@Nullable Held> held = new AtomicReference<>();
   // Never returns to false.
   private volatile boolean closed;
+  // Fingerprint of the key that the cluster requires; null while this process knows of none.
+  private volatile @Nullable ByteString wanted;
   // The last time that a member has required a key which this one lacks.
   private volatile @Nullable Demand demand;
   // Set once, when the member starts.
@@ -61,13 +63,17 @@ public final class PeerKey {
     return closed;
   }
 
-  /** Takes a key, unless this process has the required one. */
+  /** Takes a key, unless this process has the required one, or knows that another is required. */
   public void adopt(Held offered) {
+    if (offered.required() && wanted != null && !offered.secret().fingerprint().equals(wanted)) {
+      return;
+    }
     update(now -> now != null && now.required() ? now : offered);
   }
 
   /** Closes this member, because the cluster requires the key with a fingerprint. */
   public void require(ByteString fingerprint) {
+    wanted = fingerprint;
     closed = true;
     update(
         now ->

@@ -35,6 +35,17 @@ final class KeyRulesTest {
     }
   }
 
+  @Test
+  void aMemberThatHasLostItsKeyTakesNoOtherForTheRequiredOne() {
+    Secret lost = new Secret(Secret.random());
+    PeerKey key = new PeerKey(1);
+    key.require(lost.fingerprint());
+    key.adopt(new PeerKey.Held(new Secret(Secret.random()), true));
+    assertEquals(ByteString.EMPTY, key.fingerprint());
+    key.adopt(new PeerKey.Held(lost, true));
+    assertTrue(key.isRequired());
+  }
+
   /** Members that stop and return, and a log that commits proposals late or never. */
   private static final class Cluster {
     private final Random random;

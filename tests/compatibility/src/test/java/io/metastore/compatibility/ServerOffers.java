@@ -9,6 +9,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,6 +49,8 @@ final class ServerOffers {
             "--metrics=extensive",
             "--snapshot-dir=snapshots",
             "--archive-dir=archive");
+    Files.createDirectories(folder.resolve("snapshots"));
+    Files.createDirectories(folder.resolve("archive"));
     try (Jvm server = Jvm.start(folder, List.of(), arguments);
         HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
       Await.until("the server serves", () -> !server.isAlive() || server.output().contains("Try "));

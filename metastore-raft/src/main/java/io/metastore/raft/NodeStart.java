@@ -12,7 +12,9 @@ import io.metastore.raft.bootstrap.LocalPeers;
 import io.metastore.raft.bootstrap.StartingDirectory;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.DirectoryAccess;
+import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.directory.NodeStorage;
+import io.metastore.raft.incarnation.AdmissionRounds;
 import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.lifecycle.CloseSequence;
 import io.metastore.raft.options.NodeOptions;
@@ -26,6 +28,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * @param stranger its end of connections, without its ids
  * @param automatic settings of automatic membership, or of the {@link WayBack} from it; otherwise
  *     null
- * @param defaultHistory true if nobody has chosen the limit of the history
+ * @param program further settings of an embedded member; null for a server
  * @param closing has a step for each part that is open
  */
 record NodeStart(
@@ -44,7 +47,7 @@ record NodeStart(
     DataDirectory directory,
     @Nullable AutoCluster automatic,
     Backups backups,
-    boolean defaultHistory,
+    @Nullable EmbeddedSetup program,
     CloseSequence closing) {
   // Far longer than any step takes, even on an overloaded machine. A longer step hangs.
   private static final Duration CLOSE_STEP_MAX = Duration.ofSeconds(10);
@@ -81,6 +84,9 @@ record NodeStart(
     try {
       RaftNode node = new RaftNode(start);
       node.run(new ClusterProbe(start.stranger), start.closing);
+      if (start.foundsUnlessCalled() && start.directory.isFresh()) {
+        node.replication.requireNewOrCalled();
+      }
       DirectoryAccess.closeToOthers(start.directory.path());
       return node;
     } catch (IOException | RuntimeException | StartException | InterruptedException | Error e) {
@@ -118,22 +124,50 @@ record NodeStart(
           automatic == null
               ? StartingDirectory.identity(options, stranger)
               : new Entrance(options, automatic, stranger, restoredArchive(backups)).identity();
-      // A single store without a directory is meant to begin empty at each start.
-      boolean temporary =
-          wanted == null && program != null && program.options().directory().isEmpty();
-      if (!temporary
+      if (!isTemporary(wanted, program)
+          && !mayBeCalled(options, automatic)
           && identity.founders().size() == 1
           && !DataDirectory.holdsMember(options.member().dataDirectory())) {
         new EarlierBackups(backups.plans()).requireNone();
       }
       DataDirectory directory = StartingDirectory.open(options, identity, stranger, opened);
-      boolean defaultHistory = program != null && program.hasDefaultHistory();
-      return new NodeStart(
-          options, stranger, directory, automatic, backups, defaultHistory, closing);
+      return new NodeStart(options, stranger, directory, automatic, backups, program, closing);
     } catch (StartException | InterruptedException | RuntimeException | Error e) {
       closing.abandon(e);
       throw e;
     }
+  }
+
+  /** Returns true if nobody has chosen the limit of the history. */
+  boolean defaultHistory() {
+    return program != null && program.hasDefaultHistory();
+  }
+
+  /** Returns the backups that must show a new cluster before this member founds one. */
+  EarlierBackups earlierBackups() {
+    boolean founds =
+        foundsUnlessCalled() || AdmissionRounds.foundsEmptyWithOthers(directory.identity());
+    return new EarlierBackups(founds ? backups.plans() : List.of());
+  }
+
+  /** Returns true for the only founder of a cluster that may have grown since. */
+  private boolean foundsUnlessCalled() {
+    Set<Long> founders = directory.identity().founders().keySet();
+    return !isTemporary(automatic, program)
+        && mayBeCalled(options, automatic)
+        && founders.size() == 1
+        && directory.identity().clusterId() == MemberIds.clusterId(founders);
+  }
+
+  /** A single store without a directory is meant to begin empty at each start. */
+  private static boolean isTemporary(
+      @Nullable AutoCluster automatic, @Nullable EmbeddedSetup program) {
+    return automatic == null && program != null && program.options().directory().isEmpty();
+  }
+
+  /** An instance has looked for its cluster already. */
+  private static boolean mayBeCalled(NodeOptions options, @Nullable AutoCluster automatic) {
+    return automatic == null && !options.member().peerSockets().isEmpty();
   }
 
   /** Returns the member's end of connections. */

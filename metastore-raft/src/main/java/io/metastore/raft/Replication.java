@@ -25,7 +25,6 @@ import io.metastore.raft.archive.EarlierBackups;
 import io.metastore.raft.autopilot.PilotedMember;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.disk.MemberDisks;
-import io.metastore.raft.incarnation.AdmissionRounds;
 import io.metastore.raft.lifecycle.LeaderHandover;
 import io.metastore.raft.lifecycle.Readiness;
 import io.metastore.raft.lifecycle.ReadinessState.Need;
@@ -152,8 +151,12 @@ final class Replication {
     peerKey = new KeyKeeper(options, directory, localPeer, views, consensus, cluster);
     log.onChange(peerKey::wake);
     archiver = start.backups().archive().map(this::newArchiver).orElse(null);
-    boolean founds = AdmissionRounds.foundsEmptyWithOthers(directory.identity());
-    earlierBackups = new EarlierBackups(founds ? start.backups().plans() : List.of());
+    earlierBackups = start.earlierBackups();
+  }
+
+  /** Refuses an only founder beside backups, unless its cluster calls it. The log must run. */
+  void requireNewOrCalled() throws StartException, InterruptedException {
+    earlierBackups.requireNoneUnless(ratis::knowsItsCluster);
   }
 
   /** Returns true if this member knows of no other voter or learner. */

@@ -110,4 +110,30 @@ final class EarlierBackupsIT {
       }
     }
   }
+
+  @Test
+  void theOnlyFounderOfAClusterThatHasGrownReturnsToItButFoundsNoOther() throws Exception {
+    try (EmbeddedMembers members = new EmbeddedMembers(temp, "http")) {
+      EmbeddedSetup founder =
+          EmbeddedSetup.of(members.options(members.founder("a", "a")))
+              .backingUp(BackupPlan.snapshots(backups.toUri()));
+      try (Metastore a = founder.open()) {
+        members.open(members.joiner("b", members.url("a")));
+        members.open(members.joiner("c", members.url("a")));
+        EmbeddedMembers.awaitVoters(a, 3);
+        EmbeddedMembers.write(a);
+        saveSnapshot(a);
+      }
+      members.empty("a");
+
+      try (Metastore a = founder.open()) {
+        EmbeddedMembers.awaitWritten(a);
+      }
+
+      members.stop("b", "c");
+      members.empty("a");
+      assertRefused("start those first", founder);
+      assertFalse(Files.exists(temp.resolve("a")), "a refusal leaves nothing behind");
+    }
+  }
 }

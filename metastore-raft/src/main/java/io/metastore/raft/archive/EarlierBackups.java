@@ -16,13 +16,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Evidence in a member's backups that its cluster is not new. <b>No cluster begins empty unless the
  * places for its founders' backups can be read, and have no backup.</b> A backup without keys
- * counts too, because writes may have followed it. The evidence never keeps a member from joining
- * the cluster of the members that it lists.
+ * counts too, because writes may have followed it. The evidence never keeps a member from joining a
+ * cluster that runs.
  *
  * <p>Thread-safe; one task runs {@link #watch}.
  */
 public final class EarlierBackups {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
+  // The members of a cluster call a missing one every 100 ms.
+  private static final Duration CALL_MAX = Duration.ofSeconds(3);
+  private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
 
   private final List<BackupPlan> plans;
   // Written by the task.
@@ -46,10 +49,29 @@ public final class EarlierBackups {
       Optional<String> data = find();
       if (data.isPresent()) {
         throw new StartException(
-            refusal + data.get() + ". If its cluster still runs, list the other members instead");
+            refusal + data.get() + ". If its cluster has other members, start those first");
       }
     } catch (IOException e) {
       throw StartException.unavailable(refusal + unreadable(e));
+    }
+  }
+
+  /**
+   * Does the same for a founder whose cluster may have grown. It has no address of the later
+   * members, so it waits briefly for their call. Blocks.
+   */
+  public void requireNoneUnless(BooleanSupplier called)
+      throws StartException, InterruptedException {
+    try {
+      requireNone();
+    } catch (StartException refusal) {
+      long began = System.nanoTime();
+      while (!called.getAsBoolean()) {
+        if (System.nanoTime() - began > CALL_MAX.toNanos()) {
+          throw refusal;
+        }
+        TaskScope.pause(LOOK_INTERVAL.toNanos());
+      }
     }
   }
 

@@ -35,6 +35,9 @@ public final class MemberFiles {
   /** File that exists from the first change of {@code --force-new-cluster} to its last. */
   public static final String FORCING = "forcing-new-cluster";
 
+  /** File that tells a start how the last run ended. */
+  public static final String LAST_RUN = "last-run";
+
   /** File with the key that the members prove to each other. */
   static final String PEER_KEY = "peer-key";
 
@@ -293,6 +296,7 @@ public final class MemberFiles {
    */
   static void remove(Path directory, boolean created, LockFile lock) throws IOException {
     removeData(directory);
+    Files.deleteIfExists(directory.resolve(LAST_RUN));
     Files.deleteIfExists(directory.resolve(RestoredDirectory.MARKER));
     lock.delete();
     if (created && StoreFolders.entries(directory).isEmpty()) {

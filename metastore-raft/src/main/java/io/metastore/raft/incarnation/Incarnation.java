@@ -178,6 +178,11 @@ public final class Incarnation {
     objection = reason;
   }
 
+  /** Returns true if this incarnation is admitted, or has met a member with a used log. */
+  public boolean knowsItsCluster() {
+    return isAdmitted() || state().getClusterUsed();
+  }
+
   Optional<String> objection() {
     return objection.get();
   }

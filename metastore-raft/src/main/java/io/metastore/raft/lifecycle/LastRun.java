@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.metastore.api.file.ClosedFolders;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.directory.MemberFiles;
 import io.metastore.raft.ratis.file.LogFiles;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public final class LastRun {
   private static final Logger LOG = LoggerFactory.getLogger(LastRun.class);
 
-  private static final String FILE = "last-run";
+  private static final String FILE = MemberFiles.LAST_RUN;
   private static final String STOPPED = "stopped\n";
   private static final String FAILED = "failed\n";
 

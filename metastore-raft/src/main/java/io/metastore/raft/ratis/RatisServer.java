@@ -274,6 +274,11 @@ public final class RatisServer implements AutoCloseable {
     return own.isAdmitted() && !own.isBelowFloor(LastEntries.of(division()));
   }
 
+  /** Returns true if this member is in a cluster, or has met the one that it must return to. */
+  public boolean knowsItsCluster() {
+    return incarnation().knowsItsCluster();
+  }
+
   Incarnation incarnation() {
     return peers().settings().member().incarnation();
   }

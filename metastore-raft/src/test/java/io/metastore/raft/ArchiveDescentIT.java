@@ -54,6 +54,17 @@ class ArchiveDescentIT {
     return put(cluster.node("n1"), "key", "value");
   }
 
+  /** Leaves the member stopped, with a new store. It begins empty only without its archive. */
+  private void beginEmpty(TestCluster cluster) throws Exception {
+    cluster.stop("n1");
+    FileTrees.delete(cluster.data("n1"));
+    cluster.archiveNowhere();
+    cluster.start("n1");
+    cluster.awaitReady();
+    cluster.stop("n1");
+    cluster.archiveTo(options());
+  }
+
   private SeriesSummary awaitChosen(long revision) {
     List<SeriesSummary> found = new ArrayList<>();
     Await.until(
@@ -179,14 +190,7 @@ class ArchiveDescentIT {
   void anEmptyStartWithTheSameIdIsReportedUntilTheLostSeriesIsMoved() throws Exception {
     try (TestCluster cluster = cluster("cluster", "memory")) {
       SeriesSummary lost = awaitChosen(startAndPut(cluster));
-      cluster.stop("n1");
-      FileTrees.delete(cluster.data("n1"));
-      // The member begins empty only without its archive.
-      cluster.archiveNowhere();
-      cluster.start("n1");
-      cluster.awaitReady();
-      cluster.stop("n1");
-      cluster.archiveTo(options());
+      beginEmpty(cluster);
       cluster.start("n1");
       awaitAlarm(cluster, true);
       assertEquals(lost.series(), awaitChosen(lost.revision()).series());
@@ -202,8 +206,7 @@ class ArchiveDescentIT {
   void aSideBranchThatStartsAloneRecordsThatItIsTheMainLine() throws Exception {
     try (TestCluster cluster = cluster("cluster", "memory")) {
       SeriesSummary lost = awaitChosen(startAndPut(cluster));
-      cluster.stop("n1");
-      FileTrees.delete(cluster.data("n1"));
+      beginEmpty(cluster);
       startAndPut(cluster);
       awaitAlarm(cluster, true);
       cluster.stop("n1");

@@ -317,9 +317,11 @@ public record MemberRestore(
    */
   private static VersionRecord version(BackupHeader backup, NewRevision rule) {
     ClusterVersion kept = rule.jumps() ? ClusterVersion.V8 : ClusterVersion.V5;
-    return backup.getVersion().getNumber() >= kept.number()
-        ? backup.getVersion()
-        : ClusterVersion.NEWEST.record();
+    if (backup.getVersion().getNumber() >= kept.number()) {
+      return backup.getVersion();
+    }
+    NewRevision.warnIfRaised(backup.getVersion());
+    return ClusterVersion.NEWEST.record();
   }
 
   /** Returns the state of the new store: that of the backup, in a cluster of the founders. */

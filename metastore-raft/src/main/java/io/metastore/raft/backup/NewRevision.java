@@ -3,9 +3,13 @@ package io.metastore.raft.backup;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.member.StoredVersion;
+import io.metastore.core.message.VersionRecord;
 import io.metastore.core.mvcc.RevisionJump;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.version.ClusterVersion;
+import io.metastore.protocol.logging.LogLine;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Rule for the revision of a restored store.
@@ -16,6 +20,17 @@ import io.metastore.core.version.ClusterVersion;
  * @param withoutClock size of the jump if the revision is ahead of the clock
  */
 public record NewRevision(long bump, boolean jumps, long known, long withoutClock) {
+  private static final Logger LOG = LoggerFactory.getLogger(NewRevision.class);
+
+  /** Says that a jump ends the rollback, if it raises the version that a cluster has. */
+  public static void warnIfRaised(VersionRecord old) {
+    if (old.getNumber() > 0 && old.getNumber() < ClusterVersion.V8.number()) {
+      LogLine.warn(LOG)
+          .addKeyValue("old-version", old.getNumber())
+          .log("the new cluster has a newer cluster version, so earlier releases cannot run it");
+    }
+  }
+
   /** Returns the rule for a bump, which may be {@link MemberRestore#JUMP}. */
   public static NewRevision of(long bump) {
     return bump == MemberRestore.JUMP ? jump(0, 1) : new NewRevision(bump, false, 0, 0);

@@ -128,7 +128,7 @@ final class SoleMember {
         return state; // The revisions of a migration are those of its source.
       }
       // An older version would cost the history, of which this may be the last copy.
-      StoredVersion.raise(engine, ClusterVersion.V8);
+      NewRevision.warnIfRaised(StoredVersion.raise(engine, ClusterVersion.V8));
       return NewRevision.of(MemberRestore.JUMP).jumpNow(engine);
     }
   }

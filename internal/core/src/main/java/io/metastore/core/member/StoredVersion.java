@@ -39,17 +39,19 @@ public final class StoredVersion {
     }
   }
 
-  /** Raises the version of a store that no member runs on, durably, unless it is high enough. */
-  public static void raise(StorageEngine engine, ClusterVersion version) {
+  /** Raises the version of a store that no member runs on, durably. Returns the one before. */
+  public static VersionRecord raise(StorageEngine engine, ClusterVersion version) {
+    VersionRecord old;
     try (StorageView view = engine.view()) {
-      if (of(view).getNumber() >= version.number()) {
-        return;
-      }
+      old = of(view);
     }
-    WriteBatch batch = new WriteBatch();
-    batch.put(Keyspace.MEMBER, KEY, version.record().toByteArray());
-    engine.commit(batch);
-    engine.flush();
+    if (old.getNumber() < version.number()) {
+      WriteBatch batch = new WriteBatch();
+      batch.put(Keyspace.MEMBER, KEY, version.record().toByteArray());
+      engine.commit(batch);
+      engine.flush();
+    }
+    return old;
   }
 
   private static VersionRecord decode(byte[] encoded) {

@@ -4,10 +4,15 @@ import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
 import io.metastore.api.RemoteProvider;
 import io.metastore.api.RemoteSetup;
+import io.metastore.protocol.NettyEvents;
 import io.metastore.protocol.typed.TypedMetastore;
 
 /** Provider of stores on remote servers, over gRPC. */
 public final class GrpcProvider implements RemoteProvider {
+  static {
+    NettyEvents.turnOff();
+  }
+
   /** Creates the provider; {@link java.util.ServiceLoader} calls this. */
   public GrpcProvider() {}
 

@@ -15,6 +15,7 @@ import io.metastore.app.port.PortSecurity;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.tls.TlsCredentials;
 import io.metastore.core.tls.TlsException;
+import io.metastore.protocol.NettyEvents;
 import io.metastore.raft.Node;
 import io.metastore.raft.embedded.FrontEndProvider;
 import io.metastore.raft.embedded.NodeMonitor;
@@ -27,6 +28,10 @@ import java.util.Optional;
 
 /** Provider of the client port for a node that is embedded in another program. Thread-safe. */
 public final class EmbeddedFrontEnd implements FrontEndProvider {
+  static {
+    NettyEvents.turnOff();
+  }
+
   /** The default of a server. */
   private static final int BCRYPT_COST = 10;
 

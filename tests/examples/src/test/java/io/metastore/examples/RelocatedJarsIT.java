@@ -141,6 +141,8 @@ final class RelocatedJarsIT {
     assertTrue(netty.contains(prefix + "io.netty.leakDetection.level"));
     String grpc = jar.text(jar.shaded() + "io/grpc/netty/Utils.class");
     assertTrue(grpc.contains(prefix + "io.grpc.netty.useCustomAllocator"));
+    String events = jar.text(jar.shaded() + "protocol/NettyEvents.class");
+    assertTrue(events.contains(prefix + "io.netty.jfr.enabled"));
   }
 
   @ParameterizedTest

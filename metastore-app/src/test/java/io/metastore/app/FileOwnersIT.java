@@ -22,7 +22,7 @@ final class FileOwnersIT {
   private static final String STRANGER = "setpriv --reuid=4712 --regid=4712 --clear-groups ";
   private static final String IN_GROUP = "setpriv --reuid=4712 --regid=4712 --groups=4713 ";
   private static final String SECRET = "correct-horse";
-  private static final String OPEN = "to close it, run: ";
+  private static final String OPEN = "is open to all users";
 
   @TempDir private Path folder;
   private String metastore = "";
@@ -89,15 +89,14 @@ final class FileOwnersIT {
   }
 
   @Test
-  void anOpenDirectoryStartsWithTheCommandThatClosesIt() throws Exception {
+  void aStartClosesOpenFolders() throws Exception {
     succeed("install -d -o 4711 data wal");
     serve(SERVICE, "022", "--wal-dir=wal");
     assertEquals("", readable(STRANGER));
     succeed("chmod -R a+rX data wal");
     assertTrue(readable(STRANGER).contains("wal/"));
-    runAdvice(serve(SERVICE, "022"), OPEN);
-    assertEquals("", readable(STRANGER));
     assertFalse(serve(SERVICE, "022").contains(OPEN));
+    assertEquals("", readable(STRANGER));
   }
 
   @Test

@@ -99,7 +99,7 @@ final class StartAdviceIT {
   }
 
   @Test
-  void aDeletedPasswordFileStopsFoundersButNoReplacement() throws Exception {
+  void aDeletedPasswordFileStopsFoundersAndMakesAReplacementWait() throws Exception {
     String file = passwordFile("secret\n");
     Path aside = Files.move(folder.resolve("password"), folder.resolve("aside"));
     try (ServerProcesses members = ServerProcesses.plan(folder, List.of("n1", "n2"))) {
@@ -116,11 +116,13 @@ final class StartAdviceIT {
       members.launch("n1", AUTO, file);
       members.launch("n2", AUTO, file);
       members.names().forEach(members::awaitReady);
-      Files.delete(folder.resolve("password"));
+      members.process("n1").awaitLine("admits only members that prove");
+      Files.move(folder.resolve("password"), aside);
       members.process("n2").kill();
       Files.move(members.data("n2"), folder.resolve("lost"));
 
-      members.launch("n2", AUTO, file);
+      members.launch("n2", AUTO, file).awaitLine("need a credential");
+      Files.move(aside, folder.resolve("password"));
       members.awaitReady("n2");
       assertEquals(401, TestServer.http(members.clientPort("n2"), "GET", "/kv/key").status());
     }

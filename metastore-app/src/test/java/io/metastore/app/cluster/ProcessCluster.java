@@ -42,8 +42,8 @@ final class ProcessCluster implements AutoCloseable {
   /** Member whose data are on a disk of their own if that is possible. */
   static final String SMALL_DISK = "n3";
 
-  /** Enough for several log segments and a small store. */
-  private static final int SMALL_DISK_MB = 96;
+  /** Enough for several log segments, and for a store with the ballast of a {@link DiskFault}. */
+  private static final int SMALL_DISK_MB = 192;
 
   private static final long LOOK_MILLIS = 20;
 

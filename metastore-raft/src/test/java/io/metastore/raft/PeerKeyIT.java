@@ -47,7 +47,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -58,22 +57,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The key that members prove to each other while their clients need a credential. */
 final class PeerKeyIT {
-  private static final String SALT = "s".repeat(RootPassword.SALT_BYTES);
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 
   @TempDir private Path temp;
-
-  /** Stands in for bcrypt, which this module lacks. */
-  private record Password(Optional<String> own) implements RootPassword {
-    @Override
-    public Optional<byte[]> hash(String password, byte[] salt) {
-      return Optional.of(bytes(new String(salt, StandardCharsets.UTF_8) + password.hashCode()));
-    }
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
-  }
 
   private static PeerKey key(Node node) {
     return ((RaftNode) node).replication.ratis().localPeer().key();
@@ -106,7 +92,7 @@ final class PeerKeyIT {
 
   private static NodeOptions with(NodeOptions options, boolean guards, String... password) {
     var security =
-        new PeerAccess(Optional.empty(), guards, new Password(Stream.of(password).findAny()));
+        new PeerAccess(Optional.empty(), guards, new TestPassword(Stream.of(password).findAny()));
     return Nodes.with(options, options.member().withSecurity(security), options.maintenance());
   }
 
@@ -134,7 +120,7 @@ final class PeerKeyIT {
   /** Sets root's password, and restarts the members with the means to check it. */
   private static void setPassword(TestCluster cluster, List<String> names, String password)
       throws Exception {
-    String hash = Base64.getEncoder().encodeToString(bytes(SALT + password.hashCode()));
+    String hash = TestPassword.inCommand(password);
     change(
         cluster.node("n1"),
         AuthCommand.newBuilder()
@@ -272,7 +258,7 @@ final class PeerKeyIT {
 
             @Override
             public Optional<byte[]> hash(String password, byte[] salt) {
-              return Optional.of(bytes(SALT + "new".hashCode()));
+              return Optional.of(TestPassword.stored("new"));
             }
           };
       NodeOptions options = rejoining(cluster, "n3");

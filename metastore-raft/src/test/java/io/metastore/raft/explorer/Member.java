@@ -4,6 +4,7 @@ import io.metastore.api.AutoCluster;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.raft.HookedProvider;
 import io.metastore.raft.Node;
+import io.metastore.raft.TestPassword;
 import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.DivergenceOptions;
 import io.metastore.raft.options.EngineOptions;
@@ -11,6 +12,7 @@ import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.MisplacedException;
 import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.PeerAccess;
 import io.metastore.raft.options.RaftLogOptions;
 import io.metastore.raft.options.RemovedException;
 import io.metastore.raft.options.StartException;
@@ -112,10 +114,11 @@ final class Member {
         new MemberOptions(
             name,
             directory,
-            Optional.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)),
+            List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)),
             List.of(url()),
             List.of(URI.create("http://client-of-" + name + ":2379")),
-            Optional.empty(),
+            new PeerAccess(
+                Optional.empty(), false, new TestPassword(Optional.of(Stranger.ROOT_PASSWORD))),
             RaftLogOptions.DEFAULT),
         new EngineOptions(new HookedProvider("memory", Probes::committing, () -> {}), Map.of()),
         cluster.get().orElseThrow(),

@@ -12,6 +12,7 @@ import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.WatchResponse;
 import io.metastore.core.watch.ServedWatchStream;
 import io.metastore.core.watch.WatchReceiver;
+import io.metastore.raft.TestPassword;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +27,9 @@ import java.util.function.Function;
  * Node#whenCurrent} before each call. For one thread.
  */
 final class Stranger {
+  /** Only the members know it. They need it for the peer key after the loss of a disk. */
+  static final String ROOT_PASSWORD = "secret";
+
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
   private static final long PAUSE_MILLIS = 10;
 
@@ -45,7 +49,11 @@ final class Stranger {
   static boolean lockOut(Cluster cluster) throws InterruptedException {
     List<AuthCommand.Builder> commands =
         List.of(
-            AuthCommand.newBuilder().setUserAdd(AuthUserAddRequest.newBuilder().setName("root")),
+            AuthCommand.newBuilder()
+                .setUserAdd(
+                    AuthUserAddRequest.newBuilder()
+                        .setName("root")
+                        .setHashedPassword(TestPassword.inCommand(ROOT_PASSWORD))),
             AuthCommand.newBuilder()
                 .setUserGrantRole(
                     AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root")),

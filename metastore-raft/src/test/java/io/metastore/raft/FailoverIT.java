@@ -207,6 +207,9 @@ class FailoverIT {
     assertEquals(leader(), cluster.leader());
     assertEquals(1, node(leader()).consensus().term());
 
+    // A member that does not answer a pre-vote would cost a turn.
+    TestCluster.until("all lanes are open", () -> names.stream().allMatch(this::hasAllLanes));
+
     // The members with the lowest ids miss an entry. The dead leader's proxy accepts and closes.
     followers.subList(0, 2).forEach(name -> node(name).ignore(Set.of(id(leader()))));
     put(node(leader()), "k", "on three members");

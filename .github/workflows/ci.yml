@@ -51,7 +51,7 @@ jobs:
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
-          # Earlier releases are built from the history.
+          # The previous release is built from the history.
           fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-java@v5

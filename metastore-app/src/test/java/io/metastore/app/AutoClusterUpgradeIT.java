@@ -1,7 +1,6 @@
 package io.metastore.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.ClusterMember;
@@ -37,7 +36,6 @@ final class AutoClusterUpgradeIT {
   private static final int VOTERS = 3;
 
   private final List<String> addresses = new ArrayList<>();
-  private final List<String> flags = new ArrayList<>();
   private final Queue<Path> emptyDisks = new ArrayDeque<>();
   private final List<Pod> pods = new ArrayList<>();
   private final AtomicInteger keys = new AtomicInteger();
@@ -73,27 +71,6 @@ final class AutoClusterUpgradeIT {
       }
       throw e;
     }
-  }
-
-  @Test
-  @Tag("compatibility")
-  void aPodThatCanStillBeRolledBackLeavesNoNoteOfItsStop() throws Exception {
-    // The last release that would not delete such a note.
-    Path previous = Releases.require("0.7.0");
-    Path archive = Files.createDirectory(temp.resolve("archive"));
-    flags.addAll(List.of("--archive-dir=" + archive, "--archive-restore"));
-    makeDisks(VOTERS);
-    for (int i = 0; i < VOTERS; i++) {
-      pods.add(new Pod(previous, emptyDisks.remove()));
-    }
-    check();
-    restartInPlace(Command.home());
-
-    for (Pod pod : pods) {
-      pod.terminate();
-    }
-
-    assertFalse(Files.exists(archive.resolve(".stops")));
   }
 
   private void makeDisks(int count) throws IOException {
@@ -159,7 +136,7 @@ final class AutoClusterUpgradeIT {
     Pod(Path release, Path disk) throws IOException {
       this.disk = disk;
       peerUrl = "http://127.0.0.1:" + ServerProcess.peerPort(disk);
-      List<String> all = new ArrayList<>(flags);
+      List<String> all = new ArrayList<>();
       all.add("--auto-cluster=" + String.join(",", addresses));
       all.add("--initial-cluster-token=test");
       all.add("--initial-advertise-peer-urls=" + peerUrl);

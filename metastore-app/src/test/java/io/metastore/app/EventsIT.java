@@ -11,7 +11,6 @@ import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -169,26 +168,6 @@ final class EventsIT {
       String events = run(third, "events").output();
       assertHas(events, "warning   The last run ended abruptly");
       assertFalse(events.contains("orderly") || events.contains("="), events);
-    }
-  }
-
-  @Test
-  void aStartSaysNothingOfARunBeforeThatOfAnEarlierRelease() throws Exception {
-    try (ServerProcess first = ServerProcess.start(folder)) {
-      first.terminate();
-      assertEquals(0, first.exitCode());
-    }
-    // Releases up to 0.7.0 leave this file as it is.
-    Path file = folder.resolve("data/last-run");
-    Path aside = Files.move(file, folder.resolve("aside"));
-    try (ServerProcess second = ServerProcess.start(folder)) {
-      second.kill();
-    }
-    Files.move(aside, file, StandardCopyOption.REPLACE_EXISTING);
-    try (ServerProcess third = ServerProcess.start(folder)) {
-      String events = run(third, "events").output();
-      assertHas(events, "has started");
-      assertFalse(events.contains("last run"), events);
     }
   }
 }

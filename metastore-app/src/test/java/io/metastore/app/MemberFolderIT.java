@@ -1,7 +1,6 @@
 package io.metastore.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.testkit.Etcd;
@@ -11,25 +10,24 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The folder {@code member} between this build, the previous release, and MetaStore's commands. */
+/** The folder {@code member} between starts under the name etcd and MetaStore's commands. */
 final class MemberFolderIT {
   private static final String REVIVE = "To start the old member again, run: ";
 
   @TempDir private Path folder;
 
-  private ServerProcess launch(Path release, String... flags) throws IOException {
-    return ServerProcess.launchAsEtcd(release, folder, FreePorts.next(), flags);
+  private ServerProcess launch(String... flags) throws IOException {
+    return ServerProcess.launchAsEtcd(Command.home(), folder, FreePorts.next(), flags);
   }
 
-  /** Starts a release under the name etcd, checks the key, and gives it the next value. */
-  private void serve(Path release, String expected, String next, String... flags) throws Exception {
-    try (ServerProcess server = launch(release, flags);
+  /** Starts a server under the name etcd, checks the key, and gives it the next value. */
+  private void serve(String expected, String next, String... flags) throws Exception {
+    try (ServerProcess server = launch(flags);
         TestClient client = TestClient.of(server)) {
       server.awaitLine("SERVING");
       assertEquals(expected, client.value("key").orElse("none"));
@@ -40,9 +38,9 @@ final class MemberFolderIT {
   }
 
   /** Returns the log of a start that is refused, and changes nothing. */
-  private String refusal(Path release, String... flags) throws Exception {
+  private String refusal(String... flags) throws Exception {
     Map<String, String> before = Tree.contents(folder.resolve("data"));
-    try (ServerProcess server = launch(release, flags)) {
+    try (ServerProcess server = launch(flags)) {
       server.awaitLine("\"fatal\"");
       assertEquals(2, server.exitCode(), server.errors());
       assertEquals(before, Tree.contents(folder.resolve("data")));
@@ -62,73 +60,53 @@ final class MemberFolderIT {
     return run.output().strip();
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"--storage=rocksdb", "--storage=memory", "--wal-dir=wal"})
-  @Tag("compatibility")
-  void anEarlierDirectoryRollsBackAndIsNotRevived(String flag) throws Exception {
-    Path previous = Releases.require("0.7.0");
-    serve(previous, "none", "1", flag);
-    // This build has not seen the directory yet.
-    shell("rm -r data/member/*");
-    revive(refusal(Command.home(), flag));
-    serve(Command.home(), "1", "2", flag);
-    serve(previous, "2", "3", flag);
-
-    shell("mv data/member away; cp -a data copy; rm -r data; mv copy data");
-    assertTrue(refusal(Command.home(), flag).contains("the folder member is gone"));
-    shell("mv away data/member");
-    serve(Command.home(), "3", "4", flag);
-  }
-
-  @Test
-  @Tag("compatibility")
-  void aDirectoryThatNeverHadTheFolderOpens() throws Exception {
-    Path previous = Releases.require("0.7.0");
-    try (ServerProcess server = ServerProcess.launchRelease(previous, folder, FreePorts.next());
+  /** Makes a member that has its files beside the folder, and gives the key the value 1. */
+  private void beginUnderOurName(String... flags) throws Exception {
+    try (ServerProcess server =
+            ServerProcess.launchRelease(Command.home(), folder, FreePorts.next(), flags);
         TestClient client = TestClient.of(server)) {
       server.awaitServing();
       client.put("key", "1");
       server.terminate();
       assertEquals(0, server.exitCode());
     }
-    // As a script does that tests whether it may write.
-    shell("touch data/probe; rm data/probe");
-    serve(Command.home(), "1", "2");
-    serve(previous, "2", "3");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"--storage=rocksdb", "--wal-dir=wal"})
-  @Tag("compatibility")
-  void earlierReleasesRefuseANewMemberUntilTheManualsStep(String flag) throws Exception {
-    Path previous = Releases.require("0.7.0");
-    // A cluster that this build has founded could not be rolled back at all.
-    serve(previous, "none", "0");
-    shell(
-        "%s snapshot save saved --data-dir=data; rm -r data; %<s snapshot restore saved --data-dir=data %s --initial-advertise-peer-urls=http://127.0.0.1:%s"
-            .formatted(previous.resolve("bin/metastore"), flag, ServerProcess.peerPort(folder)));
-    serve(Command.home(), "0", "1", flag);
+  @ValueSource(strings = {"--storage=rocksdb", "--storage=memory", "--wal-dir=wal"})
+  void aMemberBesideAnEmptiedFolderIsNotRevived(String flag) throws Exception {
+    beginUnderOurName(flag);
+    // What `rm -r data/member/*` leaves of a directory of 0.7.0.
+    shell("mkdir data/member");
+    revive(refusal(flag));
+    serve("1", "2", flag);
+
+    shell("mv data/member away; cp -a data copy; rm -r data; mv copy data");
+    assertTrue(refusal(flag).contains("the folder member is gone"));
+    shell("mv away data/member");
+    serve("2", "3", flag);
+  }
+
+  @Test
+  void aDirectoryThatNeverHadTheFolderOpens() throws Exception {
+    beginUnderOurName();
+    // As a script does that tests whether it may write.
+    shell("touch data/probe; rm data/probe");
+    serve("1", "2");
+  }
+
+  @Test
+  void aMemberInTheFolderThatLacksItsPlaceholderCanBeRevived() throws Exception {
+    serve("none", "1");
     assertEquals("700 member", shell("echo $(stat -c %a data) $(ls -A data)"));
-
-    assertFalse(refusal(previous, flag).contains("delete"));
-    refusal(Releases.require("0.6.0"), flag);
-    // As after a kill during the first start.
-    shell("mv data/member/snap snap");
-    refusal(previous, flag);
-    revive(refusal(Command.home(), flag));
-    serve(Command.home(), "1", "2", flag);
-
-    shell(
-        ManualPage.blocks("upgrading.md", "Members that began under the name etcd")
-            .getFirst()
-            .replace("/var/lib/etcd/default", "data"));
-    serve(previous, "2", "3", flag);
-    serve(Command.home(), "3", "4", flag);
+    shell("rm -r data/member/snap");
+    revive(refusal());
+    serve("1", "2");
   }
 
   @Test
   void ourCommandsFindTheMemberAndARestoreMovesIntoTheFolder() throws Exception {
-    serve(Command.home(), "none", "1");
+    serve("none", "1");
     try (ServerProcess server = ServerProcess.start(folder);
         TestClient client = TestClient.of(server)) {
       assertEquals(Optional.of("1"), client.value("key"));
@@ -139,7 +117,7 @@ final class MemberFolderIT {
     shell("\"$0\" snapshot save saved --data-dir=data; if " + restore + "; then exit 1; fi");
 
     shell("rm -r data/member; " + restore + " --wal-dir=wal");
-    serve(Command.home(), "1", "2", "--wal-dir=wal");
+    serve("1", "2", "--wal-dir=wal");
     assertEquals("member", shell("ls -A data"));
 
     // As after a crash during that move.
@@ -147,16 +125,16 @@ final class MemberFolderIT {
         "rm -r data; "
             + restore
             + "; mkdir data/member.new; mv data/identity data/store data/member.new");
-    serve(Command.home(), "1", "2");
+    serve("1", "2");
     assertEquals("member", shell("ls -A data"));
   }
 
   @Test
   void aPartOfTheFolderStartsNoEmptyMember() throws Exception {
-    serve(Command.home(), "none", "1");
+    serve("none", "1");
     shell("mv data/member kept; mkdir data/member; cp -r kept/snap data/member");
 
-    assertTrue(refusal(Command.home()).contains("holds no data"));
+    assertTrue(refusal().contains("holds no data"));
     try (ServerProcess server = ServerProcess.launch(folder, FreePorts.next(), Map.of())) {
       server.awaitLine("holds no data");
     }
@@ -165,15 +143,15 @@ final class MemberFolderIT {
   @Test
   void aTakeoverKeepsALogInEtcdsPlaceAndNoticesOtherDataOfEtcd() throws Exception {
     Installed.require(Etcd.EXECUTABLE, "etcd-server");
-    serve(Command.home(), "none", "1");
+    serve("none", "1");
     shell(
         "\"$0\" snapshot save saved --format=etcd --data-dir=data; rm -r data;"
             + " etcdctl snapshot restore saved --data-dir=data; cp data/member/snap/db db");
-    serve(Command.home(), "1", "2", "--wal-dir=data/member/wal");
-    serve(Command.home(), "2", "3", "--wal-dir=data/member/wal");
+    serve("1", "2", "--wal-dir=data/member/wal");
+    serve("2", "3", "--wal-dir=data/member/wal");
     assertEquals("member", shell("cmp db data/member/etcd-before-takeover/snap/db; ls -A data"));
 
     shell("cp db data/member/snap/db");
-    assertTrue(refusal(Command.home()).contains("other data of etcd"));
+    assertTrue(refusal().contains("other data of etcd"));
   }
 }

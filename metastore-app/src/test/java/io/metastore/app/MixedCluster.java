@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -79,6 +80,25 @@ final class MixedCluster implements AutoCloseable {
     return members.data(name(member));
   }
 
+  /** Lets a release restore a snapshot for each member. */
+  void restore(Path release, Path snapshot) throws Exception {
+    for (String name : members.names()) {
+      Command run =
+          Command.run(
+              temp,
+              Map.of(),
+              release.resolve("bin/metastore").toString(),
+              "snapshot",
+              "restore",
+              snapshot.toString(),
+              "--name=" + name,
+              "--data-dir=" + members.data(name),
+              "--initial-cluster=" + members.initialCluster(),
+              "--initial-advertise-peer-urls=" + members.peerUrl(name));
+      assertEquals(0, run.exitCode(), run::toString);
+    }
+  }
+
   /** Starts a member with a release, without waiting for it. */
   ServerProcess launch(int member, Path release) throws IOException {
     return members.launch(
@@ -86,8 +106,6 @@ final class MixedCluster implements AutoCloseable {
         (folder, port, flags) -> ServerProcess.launchRelease(release, folder, port, flags),
         "--initial-cluster-state=" + (joined.contains(member) ? "existing" : "new"),
         "--bcrypt-cost=4",
-        // Earlier releases request and grant read leases, and this build ignores the flag.
-        "--read-leases=true",
         // For a busy machine.
         "--election-timeout=2500",
         "--request-timeout=20000");

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Distributions of earlier releases, which {@code .ci/previous-release} builds. */
+/** Distribution of the previous release, which {@code .ci/previous-release} builds. */
 public final class Releases {
   /** Name of the newest release. */
   public static final String PREVIOUS = "0.8.0";

@@ -5,24 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.metastore.api.ConnectOptions;
-import io.metastore.api.Metastore;
-import io.metastore.api.error.ErrorCode;
-import io.metastore.api.error.RefusedException;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.version.ClusterVersion;
-import io.metastore.testkit.Await;
 import io.metastore.testkit.Installed;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.io.Writer;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,14 +28,12 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Upgrade of a cluster of an earlier release to this build, by the script of docs/upgrading.md,
+ * Upgrade of a cluster of the previous release to this build, by the script of docs/upgrading.md,
  * under load, with authentication and with plain peers. It rolls forward, back, and forward again,
- * and is then finalized. No acknowledged write may be lost. {@code .ci/previous-release} builds the
- * releases.
+ * and is then finalized. No acknowledged write may be lost. {@code .ci/previous-release} builds
+ * that release.
  */
 @Order(0)
 final class RollingUpgradeIT {
@@ -61,30 +55,23 @@ final class RollingUpgradeIT {
   @Test
   @Tag("essential")
   void clusterRollsForwardAndBackUntilItIsFinalized() throws Exception {
-    upgradeFrom(Releases.PREVIOUS, 7);
+    upgradeFrom(ClusterVersion.PREVIOUS.number());
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "0.7.0, 6",
-    "0.6.0, 6",
-    "0.5.0, 6",
-    "0.4.0, 5",
-    "0.3.0, 5",
-    "0.2.0, 4",
-    "0.1.0, 3",
-    "0.0.2, 2"
-  })
-  @Tag("compatibility")
-  void clusterOfAnOlderReleaseRollsToo(String release, int version) throws Exception {
-    upgradeFrom(release, version);
+  @Test
+  void clusterThatWasNeverFinalizedRollsToo() throws Exception {
+    upgradeFrom(ClusterVersion.V6.number());
   }
 
-  private void upgradeFrom(String release, int version) throws Exception {
-    Path previous = Releases.require(release);
+  private void upgradeFrom(int version) throws Exception {
+    Path previous = Releases.require(Releases.PREVIOUS);
     Installed.require(Path.of("/usr/bin/curl"), "curl");
     try (MixedCluster cluster = new MixedCluster(temp)) {
       try {
+        if (version < ClusterVersion.PREVIOUS.number()) {
+          // A restore keeps the version of its backup.
+          cluster.restore(previous, backupOfVersion6());
+        }
         found(cluster, previous);
         try (UpgradeLoad load = new UpgradeLoad(cluster.ports(), cluster.root())) {
           new Upgrade(cluster, load, previous, version).run();
@@ -93,6 +80,13 @@ final class RollingUpgradeIT {
         cluster.printState();
         throw e;
       }
+    }
+  }
+
+  private Path backupOfVersion6() throws IOException {
+    Path fixture = Programs.CHECKOUT.resolve("metastore-raft/src/test/fixtures/cluster-0.6.0.zip");
+    try (FileSystem zip = FileSystems.newFileSystem(fixture)) {
+      return Files.copy(zip.getPath("empty.snapshot"), temp.resolve("old.snapshot"));
     }
   }
 
@@ -133,10 +127,7 @@ final class RollingUpgradeIT {
       assertEquals(0, backup.exitCode(), backup::toString);
       newMemberWithoutDataRejoinsOldOnes();
       oldMemberJoinsNewOnes();
-      boolean raisesVersion = previousVersion < ClusterVersion.NEWEST.number();
-      if (raisesVersion) {
-        oldMemberPreventsFinalizing();
-      }
+      oldMemberPreventsFinalizing();
       roll(current, 2);
       check("all members are new");
       // One directory was made by this build, and two by the previous release.
@@ -148,13 +139,9 @@ final class RollingUpgradeIT {
         assertEquals(List.of(), blobFiles());
       }
       finalizeUpgrade();
-      if (raisesVersion) {
-        putLargeValue("after");
-        oldReleaseRefusesTheDirectory();
-      }
-      if (raisesVersion && previousVersion >= ClusterVersion.V6.number()) {
-        oldReleaseRefusesTheBackup();
-      }
+      putLargeValue("after");
+      oldReleaseRefusesTheDirectory();
+      oldReleaseRefusesTheBackup();
       load.finish(cluster.root());
       assertFalse(cluster.logs().contains("differs"), "members have found a difference");
     }
@@ -199,7 +186,6 @@ final class RollingUpgradeIT {
       check("a new member has the snapshot of an old leader");
       cluster.lead(0);
       check("a new member leads two old ones");
-      assertTimesAsBefore();
     }
 
     private void oldMemberJoinsNewOnes() throws Exception {
@@ -217,42 +203,16 @@ final class RollingUpgradeIT {
     private void oldMemberPreventsFinalizing() throws Exception {
       Command refused = finalizeByScript();
       assertEquals(1, refused.exitCode(), refused::toString);
-      assertEquals(
-          previousVersion == 2,
-          refused.errors().contains(urls.get(2) + " runs a release without"),
-          refused::toString);
       assertTrue(refused.errors().contains("is not supported by n2: restart"), refused::toString);
     }
 
     private void finalizeUpgrade() throws Exception {
       assertEquals(previousVersion, cluster.metric(0, VERSION));
-      assertTimesAsBefore();
       Command finalized = finalizeByScript();
       assertEquals(0, finalized.exitCode(), finalized::toString);
       check("the upgrade is finalized");
-      assertEquals(List.of(true, true, true), whoHasTimes());
       for (int i = 0; i < MixedCluster.MEMBERS; i++) {
         assertEquals(ClusterVersion.NEWEST.number(), cluster.metric(i, VERSION));
-      }
-    }
-
-    private void assertTimesAsBefore() {
-      boolean hadTimes = previousVersion >= ClusterVersion.V4.number();
-      assertEquals(List.of(hadTimes, hadTimes, hadTimes), whoHasTimes());
-    }
-
-    private List<Boolean> whoHasTimes() {
-      return urls.stream().map(url -> Await.answer(url, () -> hasTimes(url))).toList();
-    }
-
-    private static boolean hasTimes(String url) {
-      try (Metastore store =
-          Metastore.connect(
-              ConnectOptions.to(url).asUser(FailoverClient.USER, FailoverClient.PASSWORD))) {
-        return store.revisionAt(Instant.now()) > 0;
-      } catch (RefusedException e) {
-        assertEquals(ErrorCode.NOT_CAPABLE, e.code(), e::toString);
-        return false;
       }
     }
 
@@ -260,22 +220,13 @@ final class RollingUpgradeIT {
       cluster.stop(1);
       ServerProcess old = cluster.launch(1, previous);
       assertEquals(EXIT_NOT_STARTED, old.exitCode());
-      String reason = previousVersion == 2 ? "this release reads format 2" : neededRelease();
+      String reason = "MetaStore " + ClusterVersion.NEWEST.release() + " or later";
       assertTrue(old.errors().contains(reason), old.errors());
       cluster.launch(1, current);
       cluster.awaitReady(1);
       check("the previous release has refused a directory, and left it intact");
       cluster.lead(1);
       check("a member that has started after the finalization leads");
-    }
-
-    /** Returns what the old release asks for in a directory: the first format that it lacks. */
-    private String neededRelease() {
-      boolean stopsAtBlobFiles =
-          previousVersion >= ClusterVersion.V4.number()
-              && previousVersion < ClusterVersion.V7.number();
-      ClusterVersion needed = stopsAtBlobFiles ? ClusterVersion.V7 : ClusterVersion.NEWEST;
-      return "MetaStore " + needed.release() + " or later";
     }
 
     /** Repeats the step if a member was too slow, as its user would. */

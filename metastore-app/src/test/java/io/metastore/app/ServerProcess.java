@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 public final class ServerProcess implements AutoCloseable {
   /**
    * JVM options for a server that runs for seconds only. With the method profiles in the start
-   * cache it would compile more than it needs, and an earlier release would wait for that. Its code
-   * cache has the size that it has with both compilers, because a small one causes collections.
+   * cache it would compile more than it needs. Its code cache has the size that it has with both
+   * compilers, because a small one causes collections.
    */
   public static final String JAVA_OPTIONS =
       ShortJvm.OPTIONS
@@ -35,12 +35,6 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Longer than the default of 7 s, which a busy machine can exceed. */
   private static final String REQUEST_MILLIS_MAX = "60000";
-
-  /**
-   * Releases before 0.2.0 have one carrier thread for each processor. Virtual threads that wait for
-   * the initialisation of a class can pin them all. Later releases start about as many anyway.
-   */
-  private static final String CARRIERS = " -Djdk.virtualThreadScheduler.parallelism=32";
 
   private static final Duration DUMP_MAX = Duration.ofSeconds(20);
 
@@ -139,10 +133,7 @@ public final class ServerProcess implements AutoCloseable {
         List.of(release.resolve("bin/metastore").toString(), "serve"),
         Map.of(
             // For a distribution without a runtime.
-            "JAVA_HOME",
-            System.getProperty("java.home"),
-            "METASTORE_JAVA_OPTS",
-            JAVA_OPTIONS + CARRIERS),
+            "JAVA_HOME", System.getProperty("java.home"), "METASTORE_JAVA_OPTS", JAVA_OPTIONS),
         folder,
         clientPort,
         flags);

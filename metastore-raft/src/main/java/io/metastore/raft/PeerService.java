@@ -114,7 +114,7 @@ final class PeerService {
           membership
               .change(request.getMember(), timeout)
               .thenApply(all -> PeerResponse.newBuilder().addAllMembers(all));
-      case MEMBERS -> membership.members(request, timeout);
+      case MEMBERS -> membership.members(timeout);
       case JOIN -> CompletableFuture.completedFuture(membership.announced(request.getJoin()));
       case STATUS ->
           report

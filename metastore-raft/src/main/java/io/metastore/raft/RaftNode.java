@@ -35,7 +35,6 @@ import io.metastore.raft.directory.NodeStorage;
 import io.metastore.raft.disk.MemberDisks;
 import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.lifecycle.CloseSequence;
-import io.metastore.raft.lifecycle.LastRun;
 import io.metastore.raft.lifecycle.ReplayReport;
 import io.metastore.raft.maintenance.AutoFinalization;
 import io.metastore.raft.maintenance.DamageMark;
@@ -97,7 +96,6 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner, PeerAuthori
   RaftNode(NodeStart start) throws IOException, StartException, InterruptedException {
     options = start.options();
     directory = start.directory();
-    LastRun.forgetIfOutdated(directory);
     backups = start.backups();
     CloseSequence closing = start.closing();
     String name = options.member().name();

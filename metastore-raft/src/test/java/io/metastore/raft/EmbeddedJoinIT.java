@@ -7,20 +7,19 @@ import static io.metastore.raft.EmbeddedMembers.awaitWritten;
 import static io.metastore.raft.EmbeddedMembers.write;
 import static io.metastore.raft.Nodes.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.AccessControl;
 import io.metastore.api.Bootstrap;
 import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions.Member;
 import io.metastore.api.OpenOptions.Tls;
-import io.metastore.api.error.ErrorCode;
 import io.metastore.core.message.Enrolment;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.VersionSupport;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.tls.TrialCertificates;
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerAddress;
@@ -116,7 +115,12 @@ class EmbeddedJoinIT {
             LocalPeer.unsecured(Greeting.STRANGER),
             TIMEOUT,
             TIMEOUT)) {
-      byte[] request = PeerRequest.newBuilder().setEnrol(node).build().toByteArray();
+      byte[] request =
+          PeerRequest.newBuilder()
+              .setEnrol(node)
+              .setSupport(ClusterVersion.support(ClusterVersion.NEWEST.record()))
+              .build()
+              .toByteArray();
       return PeerResponse.parseFrom(connection.ask(RequestKind.QUESTION, request));
     } catch (IOException e) {
       throw new AssertionError(e);
@@ -168,37 +172,13 @@ class EmbeddedJoinIT {
 
   @Test
   @SuppressWarnings("try") // The port is only kept open.
-  void aMemberOfAnEarlierReleaseTellsOnlyThePlacesThatItHas() throws Exception {
-    try (EmbeddedMembers members = new EmbeddedMembers(temp, "http")) {
-      PeerResponse.Builder list = PeerResponse.newBuilder();
-      list.addMembersBuilder().setID(5).addPeerURLs(members.url("added").toString());
-      PeerResponse unknown =
-          PeerResponse.newBuilder().setError(ErrorCode.NOT_CAPABLE.name()).build();
-      RequestHandler earlier =
-          (from, kind, body) ->
-              CompletableFuture.completedFuture(
-                  (PeerRequest.parseFrom(body).hasMembers() ? list.build() : unknown)
-                      .toByteArray());
-      URI old = members.url("old");
-      try (PeerListener port =
-          PeerListener.open(
-              "old", List.of(socket(old)), LocalPeer.unsecured(new Greeting(7, 1)), earlier)) {
-        members.assertRefused("earlier release", members.joiner("new", old));
-        assertTrue(Files.notExists(temp.resolve("new")));
-        assertEquals(5, members.open(members.joiner("added", old)).status().member().id());
-      }
-    }
-  }
-
-  @Test
-  @SuppressWarnings("try") // The port is only kept open.
-  void aReplicaTakesNoStartingMemberForAnEarlierRelease() throws Exception {
+  void aNewMemberWaitsForAStartingOneAndRefusesAnOldRelease() throws Exception {
     try (EmbeddedMembers members = new EmbeddedMembers(temp, "http")) {
       // A member names its versions only when it has started.
       PeerResponse.Builder starting = PeerResponse.newBuilder().setObstacle("it starts");
-      PeerResponse.Builder started = PeerResponse.newBuilder().setRefusal("the second answer");
+      PeerResponse.Builder started = PeerResponse.newBuilder().setListen(true);
       starting.setPartial(true);
-      started.setSupport(VersionSupport.getDefaultInstance());
+      started.setSupport(VersionSupport.newBuilder().setMin(2).setMax(6));
       AtomicBoolean asked = new AtomicBoolean();
       RequestHandler handler =
           (from, kind, body) ->
@@ -209,7 +189,7 @@ class EmbeddedJoinIT {
           PeerListener.open(
               "voter", List.of(socket(url)), LocalPeer.unsecured(new Greeting(7, 1)), handler)) {
         members.assertRefused(
-            "the second answer",
+            "either upgrade all members to 0.8.0 first, or stop all members",
             members.joiner("new", url).withBootstrap(Bootstrap.Join.asReplica(List.of(url))));
       }
     }

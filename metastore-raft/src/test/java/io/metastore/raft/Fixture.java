@@ -73,8 +73,8 @@ record Fixture(String name, String engine) {
 
   /** Returns the loopback address in the URLs of the members. */
   String host() {
-    if (name.startsWith(OF_RELEASE)) {
-      return "127." + name.substring(OF_RELEASE.length());
+    if (name.startsWith(OF_RELEASE) || name.startsWith("cluster-")) {
+      return "127." + name.substring(name.indexOf('-') + 1);
     }
     return "127.28." + version() + (engine.equals("memory") ? ".1" : ".2");
   }

@@ -161,6 +161,7 @@ final class PeerKeyIT {
     byte[] question =
         PeerRequest.newBuilder()
             .setSnapshotBegin(PeerNothing.getDefaultInstance())
+            .setEngine("memory")
             .build()
             .toByteArray();
     try (TestCluster cluster = TestCluster.start(temp, "memory", 3);

@@ -1,6 +1,5 @@
 package io.metastore.raft;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,17 +8,14 @@ import com.google.protobuf.ByteString;
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
-import io.metastore.core.task.TaskScope;
 import io.metastore.raft.ratis.ReadIndexes;
 import io.metastore.raft.ratis.read.Confirmation;
 import io.metastore.raft.ratis.read.LeaderReads;
 import io.metastore.raft.ratis.replication.EntrySenders;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -118,77 +114,6 @@ class StaleReadIT {
           ReadIndexes.ask(leader.replication.ratis(), leader.consensus().memberId(), term).isDone(),
           "the leader counts once");
     }
-  }
-
-  /** A member of 0.2.0 relies on this for its read lease. A slow machine only adds to the time. */
-  @Test
-  void aNewLeaderCommitsNothingUntilEarlierReadLeasesHaveRunOut() throws Exception {
-    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 3)) {
-      List<RaftNode> nodes = cluster.nodes().stream().map(RaftNode.class::cast).toList();
-      Duration lease = Duration.ofSeconds(1);
-      for (RaftNode node : nodes) {
-        EntrySenders senders = ReadIndexes.senders(node.replication.ratis());
-        assertEquals(Duration.ofMillis(25), senders.readLeaseMax(), "the time of 0.2.0");
-        senders.setReadLeaseMax(lease);
-      }
-      Duration took = fromVictoryToCommit(nodes);
-      assertTrue(took.compareTo(lease) >= 0, "the first commit came after " + took);
-    }
-  }
-
-  /** Changes the leader. Measures from just before the victory until after its first commit. */
-  private static Duration fromVictoryToCommit(List<RaftNode> nodes) throws Exception {
-    AtomicLong beforeVictory = new AtomicLong(System.nanoTime());
-    long term = nodes.stream().mapToLong(node -> node.consensus().term()).max().orElseThrow();
-    try (TaskScope scope = TaskScope.open("test")) {
-      scope.fork("transfer", () -> replaceLeader(nodes, term));
-      TestCluster.until(
-          "a later leader commits",
-          () -> {
-            long now = System.nanoTime();
-            if (!hasWinnerAfter(nodes, term)) {
-              beforeVictory.set(now);
-            }
-            return nodes.stream().anyMatch(n -> termAt(n, n.consensus().committedIndex()) > term);
-          });
-      Duration took = Duration.ofNanos(System.nanoTime() - beforeVictory.get());
-      scope.join();
-      return took;
-    }
-  }
-
-  private static void replaceLeader(List<RaftNode> nodes, long term) throws InterruptedException {
-    TestCluster.until(
-        "a later leader",
-        () -> {
-          nodes.stream()
-              .filter(node -> node.consensus().isLeader() && node.consensus().term() <= term)
-              .forEach(
-                  node ->
-                      assertDoesNotThrow(
-                          () ->
-                              node.replication
-                                  .membership()
-                                  .transferLeadership(Nodes.TIMEOUT, "a test")));
-          return hasWinnerAfter(nodes, term);
-        });
-  }
-
-  /** A winner that has stepped down again is known by its first entry. */
-  private static boolean hasWinnerAfter(List<RaftNode> nodes, long term) {
-    for (RaftNode node : nodes) {
-      var info = node.replication.ratis().division().getInfo();
-      if ((info.isLeader() && info.getCurrentTerm() > term)
-          || termAt(node, node.replication.log().lastIndex()) > term) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private static long termAt(RaftNode node, long index) {
-    var entry = node.replication.ratis().division().getRaftLog().getTermIndex(index);
-    return entry == null ? 0 : entry.getTerm();
   }
 
   private static CompletableFuture<RangeResponse> read(Node node) {

@@ -16,6 +16,7 @@ import io.metastore.backup.location.Location;
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.HashKVRequest;
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.options.ClusterEntry;
 import io.metastore.raft.options.ClusterOptions;
@@ -145,6 +146,41 @@ final class StoredDataIT {
   @MethodSource("fixtures")
   void anUncommittedTailReachesAllIfItsMemberLeads(Fixture fixture) throws Exception {
     assertTrue(keysOfCluster(fixture, 1, 2).contains("tail"));
+  }
+
+  @Test
+  @SuppressWarnings("try") // The lock is only held.
+  void aStoppedClusterOfAReleaseThatCannotRollStartsWithAllItsData() throws Exception {
+    Fixture fixture = new Fixture("cluster-0.6.0", "rocksdb");
+    RecordedAnswers answers = answers(fixture, "cluster");
+    List<Node> nodes = new ArrayList<>();
+    try (ServerSocket lock =
+        Await.answer("no other build has the ports", () -> lockPorts(fixture))) {
+      try {
+        for (int number = 1; number <= 3; number++) {
+          nodes.add(start(fixture, number));
+        }
+        for (Node node : nodes) {
+          assertTrue(node.awaitReady(TIMEOUT));
+          answers.assertContents(node);
+          answers.assertMembers(node);
+          assertEquals(ClusterVersion.V6.number(), node.upgrades().version());
+        }
+        Node first = nodes.getFirst();
+        assertEquals(answers.revision() + 1, Nodes.put(first, "new", "release"));
+        Await.until(
+            "the finalization",
+            () ->
+                first
+                        .upgrades()
+                        .finalizeUpgrade(TIMEOUT)
+                        .handle((status, failure) -> first.upgrades().version())
+                        .join()
+                    == ClusterVersion.NEWEST.number());
+      } finally {
+        nodes.forEach(Node::close);
+      }
+    }
   }
 
   /**

@@ -5,8 +5,7 @@ import io.metastore.core.message.LeaseGrantRequest;
 
 /**
  * Mark on the grant of a fixed-term lease: a lease that its client does not mean to renew (ADR 81).
- * The mark is a field that etcd's message lacks, so etcd and releases up to 0.3.0 ignore it.
- * Stateless.
+ * The mark is a field that etcd's message lacks, so etcd ignores it. Stateless.
  */
 public final class FixedTermGrants {
   private static final int FIELD = 1000;

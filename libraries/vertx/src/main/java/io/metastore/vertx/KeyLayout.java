@@ -6,7 +6,7 @@ package io.metastore.vertx;
  * <pre>
  *   live/nodes/NODE                          empty
  *   live/addresses/NODE                      host, port and metadata of the event bus, as JSON
- *   live/consumers/ADDRESS/NODE/SEQUENCE     empty; "local" for a local consumer of 0.3.0
+ *   live/consumers/ADDRESS/NODE/SEQUENCE     empty
  *   maps/NAME/KEY, sync-maps/NAME/KEY        see ValueCodec
  *   locks/NAME/LEASE
  *   counters/NAME

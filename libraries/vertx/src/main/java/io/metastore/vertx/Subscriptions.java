@@ -34,8 +34,6 @@ import java.util.regex.Pattern;
  * not in the store. Thread-safe.
  */
 final class Subscriptions implements PrefixCache.Listener {
-  /** Value with which nodes of 0.3.0 store their local consumers. */
-  private static final String LOCAL = "local";
 
   private static final Duration CONTACT_CHECK = Duration.ofSeconds(1);
   private static final Pattern CONSUMER =
@@ -204,9 +202,8 @@ final class Subscriptions implements PrefixCache.Listener {
     for (KeyValue entry : entries) {
       Matcher key = CONSUMER.matcher(entry.keyText());
       if (key.matches()) {
-        boolean local = entry.valueText().equals(LOCAL);
         consumers.add(
-            new RegistrationInfo(key.group("node"), Long.parseLong(key.group("seq")), local));
+            new RegistrationInfo(key.group("node"), Long.parseLong(key.group("seq")), false));
       }
     }
     return consumers;

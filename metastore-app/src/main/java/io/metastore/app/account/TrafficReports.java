@@ -172,10 +172,7 @@ public final class TrafficReports {
       if (!member.getReport().hasTraffic()) {
         sum.addMissingBuilder()
             .setMember(name(member))
-            .setReason(
-                member.getAnswers()
-                    ? "runs an earlier release, or has no client port"
-                    : "does not answer");
+            .setReason(member.getAnswers() ? "has no client port" : "does not answer");
       }
     }
     var rows = new TrafficRows(TrafficRows.sum(all(cluster, report -> List.of(report.getTotal()))));

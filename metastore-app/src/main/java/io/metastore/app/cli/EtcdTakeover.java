@@ -147,7 +147,7 @@ final class EtcdTakeover {
         }
         DatabasePlaceholder.writeWithData(directory);
       } else {
-        DatabasePlaceholder.write(directory, needsMark(config));
+        DatabasePlaceholder.write(directory);
       }
       boolean written = DatabasePlaceholder.isIn(directory) || DatabasePlaceholder.isWithData(home);
       if (written && dialect == Dialect.ETCD && !MemberDeletion.isWatched(home)) {
@@ -167,15 +167,6 @@ final class EtcdTakeover {
           .log(
               "no placeholder in member/snap/db; scripts for etcd may find no data there, or old data");
     }
-  }
-
-  /**
-   * Release 0.5 takes the placeholder for a database. It needs the mark to pass over etcd's log in
-   * a --wal-dir, and to join anew. Otherwise a mark only makes it refuse a copied directory.
-   */
-  private static boolean needsMark(ServerConfig config) {
-    return config.engine().log().directory().flatMap(EtcdTakeover::read).isPresent()
-        || config.membership().automatic().isPresent();
   }
 
   /** Returns a warning if a runbook for etcd would not find the data of a member. */

@@ -1,7 +1,5 @@
 package io.metastore.app.server;
 
-import io.metastore.api.error.ErrorCode;
-import io.metastore.api.error.MetastoreException;
 import io.metastore.app.account.TrafficReports;
 import io.metastore.app.grpc.OverviewSource;
 import io.metastore.core.message.CallerReport;
@@ -13,7 +11,6 @@ import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.TrafficReport;
-import io.metastore.core.task.Failures;
 import io.metastore.protocol.Obstacle;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.Node;
@@ -107,10 +104,7 @@ record NodeOverview(Node node) implements OverviewSource {
             (report, failure) ->
                 failure == null
                     ? entry.setAnswers(true).setReport(report).build()
-                    : entry
-                        .setAnswers(isOfEarlierRelease(failure))
-                        .setObstacle(Obstacle.of(failure).name())
-                        .build());
+                    : entry.setObstacle(Obstacle.of(failure).name()).build());
   }
 
   private CompletableFuture<MemberReport> report(long member, PeerRequest question) {
@@ -145,10 +139,5 @@ record NodeOverview(Node node) implements OverviewSource {
                                   .addKeyValue("name", name)
                                   .log(mixed.diagnosis().text()));
                 });
-  }
-
-  private static boolean isOfEarlierRelease(Throwable failure) {
-    return Failures.cause(failure) instanceof MetastoreException refused
-        && refused.code() == ErrorCode.NOT_CAPABLE;
   }
 }

@@ -161,7 +161,7 @@ final class TrafficReportsTest {
         List.of(4.0, 2.0, 2.0),
         report.getPrefixesList().stream().map(TrafficRow::getRequests).toList());
     assertEquals(
-        List.of("down does not answer", "old runs an earlier release, or has no client port"),
+        List.of("down does not answer", "old has no client port"),
         report.getMissingList().stream()
             .map(one -> one.getMember() + " " + one.getReason())
             .toList());

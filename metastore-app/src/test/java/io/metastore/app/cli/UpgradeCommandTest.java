@@ -139,7 +139,7 @@ final class UpgradeCommandTest {
             .start();
     try {
       String oldUrl = "http://127.0.0.1:" + old.getPort();
-      String unknown = "metastore: " + oldUrl + " runs a release without `metastore upgrade`";
+      String unknown = "metastore: " + oldUrl + " runs etcd, which has no `metastore upgrade`";
       assertEquals(
           new Result(ExitCodes.FAILED, "", unknown + "\n"),
           upgrade("status", "--endpoints=" + oldUrl));

@@ -148,18 +148,8 @@ final class FrozenDiskIT {
   @Test
   @Tag("faults")
   void aVoterOfThePreviousReleaseTakesPart() throws Exception {
-    freezeBeside(Releases.PREVIOUS);
-  }
-
-  @Test
-  @Tag("compatibility")
-  void aVoterThatIgnoresTheMarkOfAStalledLeaderTakesPart() throws Exception {
-    freezeBeside("0.7.0");
-  }
-
-  private void freezeBeside(String release) throws Exception {
-    start(3, Map.of("n3", Releases.require(release)));
+    start(3, Map.of("n3", Releases.require(Releases.PREVIOUS)));
     frost = disk.freeze();
-    assertWritesReturn("the freeze, beside " + release);
+    assertWritesReturn("the freeze, beside the previous release");
   }
 }

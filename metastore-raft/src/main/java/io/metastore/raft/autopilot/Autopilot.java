@@ -328,7 +328,7 @@ public final class Autopilot {
     ConsensusStatus status = own.status().get();
     List<Long> voters = own.log().voters().stream().map(Member::getID).toList();
     try {
-      // After a rollback, an earlier release would run the member and leave its note in place.
+      // A release before 0.8.0 still opens such a directory, and would leave the note in place.
       if (own.membership().version().getNumber() >= ClusterVersion.V7.number()) {
         stops.announce(cluster, new StopNote(status.memberId(), status.term(), end, voters));
       }

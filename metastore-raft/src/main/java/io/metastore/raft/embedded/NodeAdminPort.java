@@ -120,15 +120,9 @@ record NodeAdminPort(NodePort store, EmbeddedNode embedded) implements AdminPort
   }
 
   private static Throwable explained(String who, Throwable failure) {
-    ErrorCode code = failure instanceof MetastoreException known ? known.code() : ErrorCode.OTHER;
-    return switch (code) {
-      case NOT_CAPABLE ->
-          MetastoreException.of(
-              code, who + " runs an earlier release: upgrade it, or connect to its client port");
-      case LEADER_CHANGED ->
-          MetastoreException.of(code, who + " cannot be reached, or has a new role");
-      default -> failure;
-    };
+    return failure instanceof MetastoreException known && known.code() == ErrorCode.LEADER_CHANGED
+        ? MetastoreException.of(known.code(), who + " cannot be reached, or has a new role")
+        : failure;
   }
 
   @Override

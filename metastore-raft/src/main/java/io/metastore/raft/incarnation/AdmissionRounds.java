@@ -1,7 +1,6 @@
 package io.metastore.raft.incarnation;
 
 import io.metastore.api.host.Backoff;
-import io.metastore.core.message.IncarnationState;
 import io.metastore.core.message.Introduction;
 import io.metastore.core.message.LogStanding;
 import io.metastore.core.task.Signals;
@@ -255,10 +254,8 @@ public final class AdmissionRounds {
       if (member == identity.memberId()) {
         return "this member";
       }
-      Optional<Introduction> introduced =
-          handshake.read(member, connection.ask(RequestKind.QUESTION, handshake.question(member)));
       Introduction answer =
-          introduced.isPresent() ? introduced.get() : ofEarlierRelease(connection);
+          handshake.read(member, connection.ask(RequestKind.QUESTION, handshake.question(member)));
       answers.put(member, answer);
       learn(answer.getLog());
       return MemberIds.hex(member)
@@ -270,12 +267,5 @@ public final class AdmissionRounds {
     } catch (IOException e) {
       return String.valueOf(e.getMessage());
     }
-  }
-
-  private Introduction ofEarlierRelease(SerialConnection connection) throws IOException {
-    return Introduction.newBuilder()
-        .setState(IncarnationState.newBuilder().setAdmitted(true))
-        .setLog(log.standingOf(connection))
-        .build();
   }
 }

@@ -224,7 +224,7 @@ record AdmissionRules(long self, Set<Long> founders, boolean unanimous) {
    * and no candidate may ever have what only such a member has.
    */
   private static boolean mayVote(long member, LogStanding log, LogStanding newest) {
-    // Of an earlier release, a follower names no voters, and a leader omits itself if it leaves.
+    // A log may name no voters yet, and a leader that leaves still commits entries.
     return log.getVotersCount() == 0 || log.getLeads() || States.isNamed(member, newest);
   }
 

@@ -58,7 +58,7 @@ public final class Ballot {
   /**
    * Counts a granted vote, unless it contradicts the counted ones.
    *
-   * @param vote bytes of the answer; that of an earlier release names no incarnations
+   * @param vote bytes of the answer
    * @return false if the vote must not count
    */
   public boolean count(long voteTerm, long voter, byte[] vote)

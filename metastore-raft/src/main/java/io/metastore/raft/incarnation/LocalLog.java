@@ -3,7 +3,6 @@ package io.metastore.raft.incarnation;
 import io.metastore.core.message.ConfirmedEntries;
 import io.metastore.core.message.LastEntry;
 import io.metastore.core.message.LogStanding;
-import io.metastore.raft.transport.SerialConnection;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -35,7 +34,4 @@ public interface LocalLog {
    * again to the others. Blocks.
    */
   void follow(long term) throws IOException;
-
-  /** Asks a member of a release without introductions for the state of its log. Blocks. */
-  LogStanding standingOf(SerialConnection member) throws IOException;
 }

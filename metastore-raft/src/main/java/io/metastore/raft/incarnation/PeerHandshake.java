@@ -9,7 +9,6 @@ import io.metastore.core.message.LogStanding;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.VersionSupport;
-import io.metastore.core.version.ClusterVersion;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.transport.Handshake;
@@ -28,6 +27,7 @@ import org.slf4j.LoggerFactory;
  *   <li>Members of different foundings, or with different {@linkplain LogHistory histories}, refuse
  *       each other.
  *   <li>A member that does not support the cluster version stops.
+ *   <li>A member refuses one whose release is older than the previous one.
  *   <li>A member that does not know one of its own runs, or lacks entries that it has confirmed,
  *       has an older copy of its directory. It begins a new incarnation.
  *   <li>So does a member whose cluster has grown without it; see {@link ForkGuard}.
@@ -112,6 +112,7 @@ public final class PeerHandshake implements Handshake {
 
   /** Returns the answer to a member that has connected to this one. */
   public byte[] answer(long member, PeerRequest question) throws IOException {
+    PeerVersions.requireRecent("member " + MemberIds.hex(member), question.getSupport());
     Introduction theirs = question.getIntroduction();
     // A member of another founding or history gets an answer too, from which it learns that.
     if (!States.areFoundedApart(incarnation.state(), theirs.getState())) {
@@ -144,19 +145,15 @@ public final class PeerHandshake implements Handshake {
   /**
    * Receives the answer of a member.
    *
-   * @return empty if it is of a release without introductions
    * @throws ProtocolException if it belongs to another founding or history, or the versions do not
    *     fit
    */
-  Optional<Introduction> read(long member, byte[] answer) throws IOException {
+  Introduction read(long member, byte[] answer) throws IOException {
     PeerResponse response = PeerResponse.parseFrom(answer);
-    if (response.getError().equals(ErrorCode.NOT_CAPABLE.name())) {
-      versions.requireSupportedBy("member " + MemberIds.hex(member), ClusterVersion.unannounced());
-      return Optional.empty();
-    }
-    if (!response.hasIntroduction()) {
+    if (!response.hasIntroduction() && !response.getError().equals(ErrorCode.NOT_CAPABLE.name())) {
       throw new IOException("no introduction: " + response.getError());
     }
+    PeerVersions.requireRecent("member " + MemberIds.hex(member), response.getSupport());
     Introduction theirs = response.getIntroduction();
     if (States.areFoundedApart(incarnation.state(), theirs.getState())) {
       throw new ProtocolException(
@@ -172,7 +169,7 @@ public final class PeerHandshake implements Handshake {
       }
       throw new OtherHistoryException(member, theirs.getLog().getLeads());
     }
-    return Optional.of(theirs);
+    return theirs;
   }
 
   /** Returns false if an introduction is that of a replica or learner. */

@@ -1,12 +1,12 @@
 package io.metastore.raft.join;
 
-import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.Enrolment;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.incarnation.PeerVersions;
 import io.metastore.raft.options.ClusterEntry;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.PeerUrls;
@@ -163,48 +163,15 @@ public final class ClusterDiscovery {
             .addAllPeerUrls(
                 options.member().advertisePeerUrls().stream().map(URI::toString).toList())
             .build();
-    try {
-      PeerResponse answer = probe.requestJoin(address, node, ANSWER_MAX);
-      // A member that still starts gives a partial answer, which names no versions.
-      if (node.getReplica() && !answer.hasSupport() && !answer.getPartial()) {
-        // Only releases with replicas name their versions. Others would add an ordinary learner.
-        return withoutReplicas();
-      }
-      return answer.getListen()
-          ? probe.requestJoinListening(
-              address, cluster, node, options.member().peerSockets(), ANSWER_MAX)
-          : answer;
-    } catch (MetastoreException e) {
-      if (e.code() != ErrorCode.NOT_CAPABLE) {
-        throw e;
-      }
-      return node.getReplica() ? withoutReplicas() : askEarlierRelease(address);
+    PeerResponse answer = probe.requestJoin(address, node, ANSWER_MAX);
+    // A member that still starts names no versions.
+    if (answer.hasSupport()) {
+      PeerVersions.requireRecent("it", answer.getSupport());
     }
-  }
-
-  private static PeerResponse withoutReplicas() {
-    return PeerResponse.newBuilder()
-        .setRefusal(
-            "it runs a release without replicas; upgrade all members, and run `metastore upgrade finalize`")
-        .build();
-  }
-
-  /** Looks for the node's entry in the list of a member that knows no join requests. */
-  private PeerResponse askEarlierRelease(String address) throws IOException {
-    RunningCluster cluster = probe.ask(address, ClusterProbe.STEP_MAX);
-    for (Member member : cluster.at(ownAddress())) {
-      if (member.getName().isEmpty() || member.getName().equals(founder.name())) {
-        return PeerResponse.newBuilder().addMembers(member).build();
-      }
-    }
-    if (cluster.partial()) {
-      throw new IOException("it has no leader");
-    }
-    return PeerResponse.newBuilder()
-        .setRefusal(
-            "it is of an earlier release, which lets no member add itself; upgrade it, or add this"
-                + " member first")
-        .build();
+    return answer.getListen()
+        ? probe.requestJoinListening(
+            address, cluster, node, options.member().peerSockets(), ANSWER_MAX)
+        : answer;
   }
 
   private DataDirectory.Identity identityOf(long cluster, Member entry) {

@@ -4,9 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.metastore.api.file.ClosedFolders;
 import io.metastore.protocol.logging.LogLine;
-import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberFiles;
-import io.metastore.raft.ratis.file.LogFiles;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,23 +24,6 @@ public final class LastRun {
   private static final String FAILED = "failed\n";
 
   private LastRun() {}
-
-  /**
-   * Deletes the file if the log was opened after it was written. Releases up to 0.7.0 do that. To
-   * be called before this start opens the log.
-   */
-  public static void forgetIfOutdated(DataDirectory directory) {
-    Path file = directory.path().resolve(FILE);
-    Path log = LogFiles.folder(directory.log(), directory.identity().clusterId());
-    // Ratis writes its lock file at each start. A program that embeds it deletes that at its exit.
-    Path sign = log.resolve(LogFiles.RATIS_LOCK);
-    if (Files.notExists(sign) && file.toFile().length() > 0) {
-      sign = log.resolve(LogFiles.CURRENT);
-    }
-    if (sign.toFile().lastModified() > file.toFile().lastModified()) {
-      boolean unused = file.toFile().delete();
-    }
-  }
 
   /** Logs how the last run ended, if that is known, and records that a new one has begun. */
   public static void begin(String name, Path dataDirectory) {

@@ -13,11 +13,8 @@ public record ReadIndex(long index) {
     return new ReadIndex(ByteBuffer.wrap(body).getLong());
   }
 
-  /**
-   * Returns the body of an answer, in a new array. Its last byte is reserved and must be 0: up to
-   * release 0.2.0, a member takes any other value for the grant of a read lease.
-   */
+  /** Returns the body of an answer, in a new array. */
   public byte[] encoded() {
-    return ByteBuffer.allocate(Long.BYTES + 1).putLong(index).array();
+    return ByteBuffer.allocate(Long.BYTES).putLong(index).array();
   }
 }

@@ -1,6 +1,5 @@
 package io.metastore.raft.maintenance;
 
-import io.metastore.api.error.ErrorCode;
 import io.metastore.core.message.DiskQuestion;
 import io.metastore.core.message.MemberReport;
 import io.metastore.core.message.PeerNothing;
@@ -25,8 +24,7 @@ import org.slf4j.LoggerFactory;
  * a quorum must be able to elect the successor quickly. Each vote is a write to the disk of a log,
  * and an election that fails also stops the reads that this leader still serves.
  *
- * <p>A leader whose disk stalls is replaced by its followers. It uses a transfer only while a voter
- * runs a release that does not do that.
+ * <p>A leader whose disk stalls is replaced by its followers.
  *
  * <p>Thread-safe; {@link #consider} belongs to the task of the {@link DiskGuard}.
  */
@@ -75,22 +73,15 @@ public final class DiskHandover {
   void consider(Duration limit) throws InterruptedException {
     HandoverMember.Disks disks = member.disks();
     OptionalInt slowSpan = disks.logLooks().evidence();
-    if (disks.blocked()) {
-      Set<Long> successors =
-          member.areStallsIgnored()
-              ? successors(question(0, 0, true), urgentProbeMax, /* lagTolerated= */ true)
-              : Set.of();
-      if (!successors.isEmpty()) {
-        member.transfer(successors, limit);
-      }
-    } else if (slowSpan.isPresent()
+    if (!disks.blocked()
+        && slowSpan.isPresent()
         && !isPaused()
         && !slownessTolerated.getAsBoolean()
         && member.nanoTime() - askAgainNanos >= 0) {
       askAgainNanos = member.nanoTime() + limit.toNanos();
       int looks = slowSpan.getAsInt();
       Set<Long> successors =
-          successors(question(looks, disks.logLooks().among(looks), false), slowProbeMax, false);
+          successors(question(looks, disks.logLooks().among(looks), false), slowProbeMax);
       if (!successors.isEmpty()) {
         // Also if the transfer fails, because each attempt holds the writes up.
         pause = pause.next(member.nanoTime());
@@ -117,11 +108,11 @@ public final class DiskHandover {
 
   /** Returns the voters that can be elected in the place of this leader, whose store is damaged. */
   Set<Long> successors() throws InterruptedException {
-    return successors(question(0, 0, true), urgentProbeMax, false);
+    return successors(question(0, 0, true), urgentProbeMax);
   }
 
   /** Returns the best of the voters that can be elected; none if the quorum needs a slower disk. */
-  private Set<Long> successors(DiskQuestion question, Duration probeMax, boolean lagTolerated)
+  private Set<Long> successors(DiskQuestion question, Duration probeMax)
       throws InterruptedException {
     long committed = member.status().committedIndex();
     long self = member.status().memberId();
@@ -136,12 +127,11 @@ public final class DiskHandover {
     for (int round = 0; round < PROBES && isQuorum(able); round++) {
       member.pause(round == 0 ? Duration.ZERO : PROBE_TIME);
       var answers = member.ask(able, PeerRequest.newBuilder().setDisk(question).build(), probeMax);
-      able.removeIf(voter -> !passes(question, of(answers, voter), of(reports, voter)));
+      able.removeIf(voter -> of(answers, voter).getNumber() != 1);
     }
     // The successor serves only once a quorum has its first entry, and so all earlier ones.
     Map<Long, Long> matched = member.answeringVoters();
-    able.removeIf(
-        voter -> voter != self && !lagTolerated && matched.getOrDefault(voter, -1L) < committed);
+    able.removeIf(voter -> voter != self && matched.getOrDefault(voter, -1L) < committed);
     if (!isQuorum(able)) {
       return Set.of();
     }
@@ -162,13 +152,6 @@ public final class DiskHandover {
 
   private static PeerResponse of(Map<Long, PeerResponse> answers, long voter) {
     return answers.getOrDefault(voter, PeerResponse.getDefaultInstance());
-  }
-
-  private static boolean passes(DiskQuestion question, PeerResponse answer, PeerResponse status) {
-    // A member of release 0.5.0 makes no probe, but it reports a stall.
-    return answer.getError().equals(ErrorCode.NOT_CAPABLE.name())
-        ? question.getStalled() && status.hasStatus() && mayLead(status.getReport())
-        : answer.getNumber() == 1;
   }
 
   private static boolean mayLead(MemberReport report) {

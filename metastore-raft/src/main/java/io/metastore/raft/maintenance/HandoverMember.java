@@ -31,9 +31,6 @@ public interface HandoverMember {
 
   ConsensusStatus status();
 
-  /** Returns true if a voter answers whose release does not replace a stalled leader. */
-  boolean areStallsIgnored();
-
   /** Returns the sets of voters in each of which an election needs a majority: two in a change. */
   List<Set<Long>> voters();
 

@@ -95,11 +95,6 @@ public final class RunningHandoverMember implements HandoverMember {
   }
 
   @Override
-  public boolean areStallsIgnored() {
-    return parts.ratis().peers().senders().areStallsIgnored();
-  }
-
-  @Override
   public List<Set<Long>> voters() {
     return membership.electorates();
   }

@@ -151,7 +151,7 @@ final class JoinRequestHandler {
       }
     }
     try {
-      PeerResponse.Builder list = await(newMembers.members(request, STEP_MAX));
+      PeerResponse.Builder list = await(newMembers.members(STEP_MAX));
       return place(node, address, list.getMembersList(), list.getPartial());
     } catch (ExecutionException | TimeoutException e) {
       return unknown("it has no leader");

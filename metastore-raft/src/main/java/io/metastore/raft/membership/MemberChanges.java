@@ -47,7 +47,6 @@ record MemberChanges(
       ConsensusStatus status = consensus.status();
       try {
         if (status.hasLeader()) {
-          checks.requireKnownSchemes(change);
           return status.isLeader() ? execute(change, deadline) : forward(change, status, deadline);
         }
       } catch (MetastoreException e) {

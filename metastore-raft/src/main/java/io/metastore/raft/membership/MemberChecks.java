@@ -5,7 +5,6 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.net.Urls;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberCommand;
-import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.PeerUrls;
 import java.net.URI;
@@ -13,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -47,7 +45,6 @@ final class MemberChecks {
 
   private final ClusterLog log;
   private final LongSupplier committedIndex;
-  private final IntSupplier version;
   private final long self;
   private final ClusterOptions options;
   private final long proofNanos;
@@ -56,7 +53,6 @@ final class MemberChecks {
    * Creates the checks of a member.
    *
    * @param committedIndex returns the index of the last committed entry
-   * @param version returns the cluster version
    * @param self id of this member
    * @param options has the limit for learners, and whether changes that could cost the majority are
    *     refused
@@ -64,12 +60,10 @@ final class MemberChecks {
   MemberChecks(
       ClusterLog log,
       LongSupplier committedIndex,
-      IntSupplier version,
       long self,
       ClusterOptions options,
       Duration electionTimeout) {
     this.committedIndex = committedIndex;
-    this.version = version;
     this.log = log;
     this.self = self;
     this.options = options;
@@ -191,18 +185,6 @@ final class MemberChecks {
       // VERSION.
       case SOLE, VERSION, PEER_KEY, KEY_HOLDER, CHANGE_NOT_SET ->
           throw MetastoreException.of(ErrorCode.NOT_CAPABLE);
-    }
-  }
-
-  /**
-   * Refuses Unix sockets while the cluster may have members of a release that stops at them. The
-   * called member checks this, because the leader may be of that release.
-   */
-  void requireKnownSchemes(MemberCommand change) {
-    Member member = change.hasAdd() ? change.getAdd() : change.getUpdate();
-    if (PeerUrls.of(member).stream().anyMatch(Urls::isSocketFile)
-        && version.getAsInt() < ClusterVersion.V3.number()) {
-      throw MetastoreException.of(ErrorCode.MEMBER_BAD_URLS);
     }
   }
 

@@ -78,7 +78,6 @@ public final class Membership implements AutoCloseable {
         new MemberChecks(
             log,
             () -> consensus.status().committedIndex(),
-            upgrades::version,
             self,
             options.cluster(),
             options.tuning().electionTimeout());
@@ -186,8 +185,8 @@ public final class Membership implements AutoCloseable {
   }
 
   /** Answers the question for the members; see {@link NewMemberHandler#members}. */
-  public CompletableFuture<PeerResponse.Builder> members(PeerRequest question, Duration timeout) {
-    return newMembers.members(question, timeout);
+  public CompletableFuture<PeerResponse.Builder> members(Duration timeout) {
+    return newMembers.members(timeout);
   }
 
   /** Answers a join request; see {@link JoinRequestHandler}. */

@@ -2,7 +2,6 @@ package io.metastore.raft.membership;
 
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.message.Member;
-import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.task.ScopeTimer;
 import java.time.Duration;
@@ -28,15 +27,14 @@ record NewMemberHandler(
    * That needs a leader. If the member that asks may be the one without which none is elected, it
    * gets a partial list instead.
    */
-  CompletableFuture<PeerResponse.Builder> members(PeerRequest question, Duration timeout) {
+  CompletableFuture<PeerResponse.Builder> members(Duration timeout) {
     CompletableFuture<PeerResponse.Builder> all =
         consensus
             .readBarrier()
             .await(timeout)
             .thenApply(passed -> PeerResponse.newBuilder().addAllMembers(list.tableOrFounders()));
     List<Member> needed = log.indispensable().stream().map(this::inTable).toList();
-    // A release that names no versions would take a partial list for all members.
-    if (needed.isEmpty() || !question.hasSupport()) {
+    if (needed.isEmpty()) {
       return all;
     }
     return timer.limit(

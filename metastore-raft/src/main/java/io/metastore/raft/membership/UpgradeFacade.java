@@ -1,6 +1,5 @@
 package io.metastore.raft.membership;
 
-import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.consensus.Consensus;
@@ -13,11 +12,11 @@ import io.metastore.core.message.MemberCommand;
 import io.metastore.core.message.MemberSupport;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
+import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.UpgradeStatus;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.message.VersionSupport;
-import io.metastore.core.task.Failures;
 import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.peer.PeerClient;
 import java.time.Duration;
@@ -136,7 +135,8 @@ final class UpgradeFacade implements Upgrades {
             ? CompletableFuture.completedFuture(ClusterVersion.support(stored()))
             : peers
                 .ask(member.getID(), question, ANSWER_MAX)
-                .handle((answer, failure) -> failure == null ? answer.getSupport() : of(failure));
+                .thenApply(PeerResponse::getSupport)
+                .exceptionally(silent -> VersionSupport.getDefaultInstance());
     return support.thenApply(
         range ->
             MemberSupport.newBuilder()
@@ -145,12 +145,5 @@ final class UpgradeFacade implements Upgrades {
                 .setMin(range.getMin())
                 .setMax(range.getMax())
                 .build());
-  }
-
-  private static VersionSupport of(Throwable failure) {
-    return Failures.cause(failure) instanceof MetastoreException refused
-            && refused.code() == ErrorCode.NOT_CAPABLE
-        ? ClusterVersion.unannounced()
-        : VersionSupport.getDefaultInstance();
   }
 }

@@ -267,7 +267,7 @@ public final class RatisMembership implements ClusterLog {
   public CompletableFuture<Boolean> transfer(long transferee, Duration timeout) {
     PeerServer peers = ratis.peers();
     // This member could not vote. Its followers elect a successor by themselves if they can.
-    if (peers.settings().disks().log().isBlocked() && !peers.senders().areStallsIgnored()) {
+    if (peers.settings().disks().log().isBlocked()) {
       return CompletableFuture.completedFuture(false);
     }
     TransferLeadershipRequest request =

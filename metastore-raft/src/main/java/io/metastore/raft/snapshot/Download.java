@@ -67,7 +67,6 @@ final class Download {
   private final PeerAddress from;
   private final PeerResponse offer;
   private final CheckpointFolder folder;
-  private final int pieceBytes;
   private final long beganNanos = System.nanoTime();
 
   // In the order of the files. A piece leaves when it is written.
@@ -95,7 +94,6 @@ final class Download {
     this.from = from;
     this.offer = offer;
     this.folder = folder;
-    this.pieceBytes = offer.hasSnapshotIndex() ? PIECE_BYTES : StoreSnapshots.PIECE_BYTES_MAX;
   }
 
   PeerAddress from() {
@@ -112,7 +110,7 @@ final class Download {
 
   /** Returns true if the download can go on, and its snapshot has the log up to an index. */
   boolean reaches(long index) {
-    return !syncFailed && offer.hasSnapshotIndex() && offer.getSnapshotIndex() >= index;
+    return !syncFailed && offer.getSnapshotIndex() >= index;
   }
 
   /** Returns how long a former leader may be silent. A young download is sooner begun anew. */
@@ -143,8 +141,8 @@ final class Download {
         inFlight.removeFirst();
         progress.run();
         boolean prompt = System.nanoTime() - piece.askedNanos() < PROMPT.toNanos();
-        window = Math.clamp(window + (prompt ? 1L : -1L), 1, IN_FLIGHT_BYTES_MAX / pieceBytes);
-        if (piece.offset() + pieceBytes >= piece.file().getBytes()) {
+        window = Math.clamp(window + (prompt ? 1L : -1L), 1, IN_FLIGHT_BYTES_MAX / PIECE_BYTES);
+        if (piece.offset() + PIECE_BYTES >= piece.file().getBytes()) {
           syncs.join();
           // A platform thread, which waits for the disk while the next file arrives.
           syncs.forkPlatform("sync", () -> sync(piece.file()));
@@ -174,7 +172,7 @@ final class Download {
       SnapshotFile file = offer.getFiles(nextFile);
       if (nextOffset < file.getBytes()) {
         inFlight.add(ask(file, nextOffset));
-        nextOffset += pieceBytes;
+        nextOffset += PIECE_BYTES;
       } else {
         nextFile++;
         nextOffset = 0;
@@ -194,7 +192,7 @@ final class Download {
   }
 
   private int length(SnapshotFile file, long offset) {
-    return (int) Math.min(pieceBytes, file.getBytes() - offset);
+    return (int) Math.min(PIECE_BYTES, file.getBytes() - offset);
   }
 
   private PeerResponse awaitFirst(Duration patience) throws IOException, InterruptedException {
@@ -204,7 +202,7 @@ final class Download {
         return inFlight.getFirst().answer().get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
       } catch (ExecutionException | TimeoutException e) {
         String problem = "member " + from + " does not send its snapshot";
-        if (!offer.hasSnapshotIndex() || !isSilence(e)) {
+        if (!isSilence(e)) {
           throw new IOException(problem, e);
         }
         if (System.nanoTime() - deadline >= 0) {

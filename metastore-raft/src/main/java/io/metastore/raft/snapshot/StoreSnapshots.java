@@ -123,7 +123,7 @@ public final class StoreSnapshots implements AutoCloseable {
 
   /** Answers a request for a snapshot. Makes none that the sender's engine could not read. */
   public CompletableFuture<PeerResponse.Builder> begin(PeerRequest request) {
-    return request.getEngine().isEmpty() || request.getEngine().equals(engineName)
+    return request.getEngine().equals(engineName)
         ? begin(request.getFromReplica())
         : CompletableFuture.completedFuture(PeerResponse.newBuilder().setOtherEngine(engineName));
   }

@@ -160,7 +160,7 @@ class AdmissionRulesTest {
   }
 
   @Test
-  void aLeaderOfAnEarlierReleaseCountsAlthoughItOmitsItself() {
+  void aLeavingLeaderCountsAlthoughItOmitsItself() {
     Introduction.Builder leaving = used(3, 2, 7, 91);
     leaving.getLogBuilder().setLeads(true);
 

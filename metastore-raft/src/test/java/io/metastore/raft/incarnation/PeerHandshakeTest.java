@@ -17,7 +17,6 @@ import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.disk.Stalls;
 import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.raft.options.StartException;
-import io.metastore.raft.transport.SerialConnection;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.file.Files;
@@ -29,6 +28,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -115,11 +115,6 @@ class PeerHandshakeTest {
 
     @Override
     public void follow(long term) {}
-
-    @Override
-    public LogStanding standingOf(SerialConnection member) {
-      return standing();
-    }
 
     @Override
     public boolean isRemoved(long member) {
@@ -242,14 +237,52 @@ class PeerHandshakeTest {
   }
 
   @Test
-  void aMemberOfAReleaseWithoutIntroductionsIsAcceptedUntilTheVersionIsRaised() throws Exception {
-    byte[] answer = PeerResponse.newBuilder().setError("NOT_CAPABLE").build().toByteArray();
+  void aReleaseBeforeThePreviousOneIsRefusedWithBothWaysOut() throws Exception {
     Run run = new Run(1);
-    assertEquals(Optional.empty(), run.handshake.read(2, answer));
-    run.version = ClusterVersion.V3.record();
-    assertEquals(
-        "the cluster version is 3, and member 2 supports 2 to 2: it needs a release with that version (MetaStore 0.1.0 or later)",
-        assertThrows(ProtocolException.class, () -> run.handshake.read(2, answer)).getMessage());
+    PeerRequest.Builder question =
+        PeerRequest.parseFrom(new Run(2).handshake.question(1)).toBuilder();
+    question.getSupportBuilder().setMax(ClusterVersion.V6.number());
+    PeerResponse.Builder answer =
+        PeerResponse.newBuilder()
+            .setIntroduction(question.getIntroduction())
+            .setSupport(question.getSupport());
+    byte[] withoutHandshake =
+        PeerResponse.newBuilder().setError("NOT_CAPABLE").build().toByteArray();
+    var before = run.incarnation.state();
+
+    for (Executable meeting :
+        List.<Executable>of(
+            () -> run.handshake.answer(2, question.build()),
+            () -> run.handshake.answered(2, answer.build().toByteArray()),
+            () -> run.handshake.answered(2, withoutHandshake))) {
+      assertEquals(
+          "member 2 runs a release before MetaStore 0.8.0, which cannot work with this one: either upgrade all members to 0.8.0 first, or stop all members and start them on this release",
+          assertThrows(ProtocolException.class, meeting).getMessage());
+    }
+    assertEquals(before, run.incarnation.state());
+    assertEquals(List.of(), run.outdated);
+  }
+
+  @Test
+  void thePreviousReleaseIsAcceptedUntilTheVersionIsRaised() throws Exception {
+    Run run = new Run(1);
+    PeerRequest.Builder question =
+        PeerRequest.parseFrom(new Run(2).handshake.question(1)).toBuilder();
+    question.getSupportBuilder().setMax(ClusterVersion.PREVIOUS.number());
+    byte[] answer =
+        PeerResponse.newBuilder()
+            .setIntroduction(question.getIntroduction())
+            .setSupport(question.getSupport())
+            .build()
+            .toByteArray();
+
+    for (ClusterVersion version : List.of(ClusterVersion.OLDEST, ClusterVersion.PREVIOUS)) {
+      run.version = version.record();
+      var unused = run.handshake.answer(2, question.build());
+      run.handshake.answered(2, answer);
+    }
+    run.version = ClusterVersion.NEWEST.record();
+    assertThrows(ProtocolException.class, () -> run.handshake.answered(2, answer));
   }
 
   @Test

@@ -5,7 +5,6 @@ import static io.metastore.raft.maintenance.VirtualVoters.State.FETCHING_SNAPSHO
 import static io.metastore.raft.maintenance.VirtualVoters.State.HEALTHY;
 import static io.metastore.raft.maintenance.VirtualVoters.State.JUST_ENDED;
 import static io.metastore.raft.maintenance.VirtualVoters.State.MISSING;
-import static io.metastore.raft.maintenance.VirtualVoters.State.OLD;
 import static io.metastore.raft.maintenance.VirtualVoters.State.SLOW;
 import static io.metastore.raft.maintenance.VirtualVoters.State.STALLED;
 import static io.metastore.raft.maintenance.VirtualVoters.State.STORE_BEHIND;
@@ -27,12 +26,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Decisions about handovers for every mix of voters of earlier releases, judged by Raft's rules.
- */
+/** Decisions about handovers for every mix of voters, judged by Raft's rules. */
 final class DiskHandoverTest {
   private static final Set<State> LEADERS =
-      EnumSet.of(HEALTHY, SLOW, STALLED, DEAD_DISK, STORE_STALLED);
+      EnumSet.of(HEALTHY, SLOW, STALLED, DEAD_DISK, STORE_STALLED, STORE_DAMAGED);
 
   /** A vote is written with two syncs, and the candidate waits for one election timeout. */
   private static boolean votesInTime(State voter) {
@@ -54,7 +51,7 @@ final class DiskHandoverTest {
 
   /** Returns true if a majority has a property. A leader counts only if its log works well. */
   private static boolean isMajority(List<State> mix, Predicate<State> property) {
-    int own = mix.getFirst() == STORE_STALLED ? 1 : 0;
+    int own = mix.getFirst() == STORE_DAMAGED ? 1 : 0;
     return 2 * (own + mix.stream().skip(1).filter(property).count()) > mix.size();
   }
 
@@ -79,67 +76,64 @@ final class DiskHandoverTest {
     for (State leader : LEADERS) {
       for (int followers = 0; followers <= 4; followers++) {
         for (List<State> mix : mixes(List.of(leader), followers, 0)) {
-          List<Transfer> transfers = new VirtualVoters(mix).run();
-          transfers.forEach(transfer -> assertShort(mix, transfer));
+          VirtualVoters cluster = new VirtualVoters(mix);
+          List<Transfer> transfers = cluster.run();
+          // Between two stalls a disk is merely slow.
+          assertTrue(
+              leader == SLOW || leader == STALLED || transfers.isEmpty(), mix + " " + transfers);
+          transfers.forEach(transfer -> assertShort(mix, transfer.successors()));
           assertNotMissed(mix, transfers);
+          if (leader == STORE_DAMAGED) {
+            assertSuccessorsOfDamaged(mix, cluster.leader().successors());
+          }
           mixes++;
         }
       }
     }
-    assertEquals(19_380, mixes);
+    assertEquals(14_280, mixes);
   }
 
-  private static void assertShort(List<State> mix, Transfer transfer) {
-    String trace = mix + " " + transfer;
+  private static void assertShort(List<State> mix, Set<Long> successors) {
+    String trace = mix + " " + successors;
     State leader = mix.getFirst();
-    assertTrue(leader != HEALTHY, trace);
-    assertTrue(isMajority(mix, DiskHandoverTest::votesInTime), trace);
-    // Without this exception, a snapshot that the stalled disk must send would stop writes for
-    // ever.
-    assertTrue(leader != SLOW || isMajority(mix, DiskHandoverTest::commitsInTime), trace);
+    assertTrue(isMajority(mix, DiskHandoverTest::commitsInTime), trace);
     if (leader == SLOW) {
       assertTrue(isMajority(mix, voter -> voter.syncMillis < SLOW.syncMillis), trace);
     }
-    assertFalse(transfer.successors().isEmpty() || transfer.successors().contains(0L), trace);
-    for (long id : transfer.successors()) {
+    assertFalse(successors.isEmpty() || successors.contains(0L), trace);
+    for (long id : successors) {
       State successor = mix.get((int) id);
       assertTrue(acceptsLeadership(successor), trace);
       assertTrue(hasCurrentStore(successor) || (leader != SLOW && !mix.contains(HEALTHY)), trace);
     }
   }
 
-  private static void assertNotMissed(List<State> mix, List<Transfer> transfers) {
-    State leader = mix.getFirst();
-    Predicate<State> fast = voter -> commitsInTime(voter) && voter.syncMillis < SLOW.syncMillis;
-    boolean stalls = leader != SLOW && leader != HEALTHY;
-    long dueMillis = Long.MAX_VALUE;
-    if (leader == SLOW && mix.contains(HEALTHY) && isMajority(mix, fast.and(v -> v != OLD))) {
-      dueMillis = 6000;
-    } else if (stalls && mix.contains(HEALTHY) && isMajority(mix, fast)) {
-      // Noticing the stall, then four questions of at most half an election timeout, and two
-      // pauses.
-      dueMillis = 1250 + 4 * 500 + 2 * 100;
-    } else if ((leader == DEAD_DISK || leader == STORE_STALLED)
-        && mix.stream().skip(1).anyMatch(DiskHandoverTest::acceptsLeadership)
-        && isMajority(mix, DiskHandoverTest::votesInTime)) {
-      dueMillis = 4000;
+  private static void assertSuccessorsOfDamaged(List<State> mix, Set<Long> successors) {
+    boolean possible =
+        mix.stream().skip(1).anyMatch(voter -> acceptsLeadership(voter) && commitsInTime(voter))
+            && isMajority(mix, DiskHandoverTest::commitsInTime);
+    assertEquals(possible, !successors.isEmpty(), mix::toString);
+    if (possible) {
+      assertShort(mix, successors);
     }
-    long at = transfers.isEmpty() ? Long.MAX_VALUE : transfers.getFirst().atMillis();
-    assertTrue(at <= dueMillis, mix + " " + transfers + " due at " + dueMillis);
+  }
+
+  private static void assertNotMissed(List<State> mix, List<Transfer> transfers) {
+    Predicate<State> fast = voter -> commitsInTime(voter) && voter.syncMillis < SLOW.syncMillis;
+    if (mix.getFirst() == SLOW && mix.contains(HEALTHY) && isMajority(mix, fast)) {
+      assertTrue(
+          !transfers.isEmpty() && transfers.getFirst().atMillis() <= 6000, mix + " " + transfers);
+    }
   }
 
   @Test
-  void aStalledLeaderBeginsNoTransferIfItsFollowersReplaceIt() throws Exception {
-    for (boolean ignored : List.of(true, false)) {
-      VirtualVoters cluster = new VirtualVoters(List.of(DEAD_DISK, HEALTHY, HEALTHY));
-      cluster.stallsIgnored = ignored;
-      assertEquals(ignored ? 1 : 0, cluster.run().size());
-    }
+  void aStalledLeaderBeginsNoTransferBecauseItsFollowersReplaceIt() throws Exception {
+    assertEquals(List.of(), new VirtualVoters(List.of(DEAD_DISK, HEALTHY, HEALTHY)).run());
   }
 
   @Test
   void aChangeOfTheVotersNeedsBothMajorities() throws Exception {
-    List<State> mix = List.of(DEAD_DISK, HEALTHY, MISSING, HEALTHY, HEALTHY);
+    List<State> mix = List.of(SLOW, HEALTHY, MISSING, HEALTHY, HEALTHY);
     Set<Long> all = Set.of(0L, 1L, 2L, 3L, 4L);
     for (Set<Long> former : List.of(Set.of(0L, 1L, 2L), Set.of(0L, 1L, 3L))) {
       VirtualVoters cluster = new VirtualVoters(mix);
@@ -150,14 +144,14 @@ final class DiskHandoverTest {
 
   @Test
   void aMemberWithoutAVoteDoesNotCount() throws Exception {
-    VirtualVoters cluster = new VirtualVoters(List.of(DEAD_DISK, HEALTHY, MISSING, HEALTHY));
+    VirtualVoters cluster = new VirtualVoters(List.of(SLOW, HEALTHY, MISSING, HEALTHY));
     cluster.voters = List.of(Set.of(0L, 1L, 2L));
     assertEquals(List.of(), cluster.run());
   }
 
   @Test
   void aVoterThatEndsBetweenTheProbesDoesNotCount() throws Exception {
-    VirtualVoters cluster = new VirtualVoters(List.of(DEAD_DISK, HEALTHY, HEALTHY));
+    VirtualVoters cluster = new VirtualVoters(List.of(SLOW, HEALTHY, HEALTHY));
     cluster.afterProbes = () -> cluster.states.set(2, JUST_ENDED);
     assertEquals(List.of(), cluster.run());
   }

@@ -1,6 +1,5 @@
 package io.metastore.raft.maintenance;
 
-import io.metastore.api.error.ErrorCode;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.MemberReport;
 import io.metastore.core.message.PeerRequest;
@@ -45,10 +44,7 @@ final class VirtualVoters {
     FETCHING_SNAPSHOT(2),
     STORE_BEHIND(2),
     STORE_DAMAGED(2),
-    STORE_WRONG(2),
-    /** Of release 0.5.0, which refuses the question about its disk. */
-    OLD(2),
-    OLD_STALLED(FOR_EVER);
+    STORE_WRONG(2);
 
     final long syncMillis;
 
@@ -57,7 +53,7 @@ final class VirtualVoters {
     }
 
     boolean logStalls() {
-      return this == STALLED || this == DEAD_DISK || this == OLD_STALLED;
+      return this == STALLED || this == DEAD_DISK;
     }
   }
 
@@ -66,9 +62,6 @@ final class VirtualVoters {
 
   final List<State> states;
   List<Set<Long>> voters;
-
-  /** False if all voters replace a stalled leader by themselves. */
-  boolean stallsIgnored = true;
 
   /** Runs after each round of probes. */
   Runnable afterProbes = () -> {};
@@ -156,11 +149,6 @@ final class VirtualVoters {
     }
 
     @Override
-    public boolean areStallsIgnored() {
-      return stallsIgnored;
-    }
-
-    @Override
     public List<Set<Long>> voters() {
       return voters;
     }
@@ -188,8 +176,6 @@ final class VirtualVoters {
           millis = FOR_EVER;
         } else if (request.hasStatus()) {
           answer.mergeFrom(VirtualVoters.this.status(state));
-        } else if (state == State.OLD || state == State.OLD_STALLED) {
-          answer.setError(ErrorCode.NOT_CAPABLE.name());
         } else if (member == id || handovers.get((int) member).answer(request.getDisk()).join()) {
           answer.setNumber(1);
           millis = state.syncMillis;

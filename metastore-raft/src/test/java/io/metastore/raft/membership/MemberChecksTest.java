@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberCommand;
-import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.log.Followers;
 import io.metastore.raft.options.ClusterOptions;
 import java.net.URI;
@@ -108,7 +107,6 @@ class MemberChecksTest {
     return new MemberChecks(
         log,
         () -> 100,
-        ClusterVersion.NEWEST::number,
         1,
         new ClusterOptions(Map.of(), "token", false, false, true, strict, 1),
         Duration.ofHours(1));

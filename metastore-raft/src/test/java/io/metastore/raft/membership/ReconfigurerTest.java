@@ -32,7 +32,7 @@ final class ReconfigurerTest {
       long self = node.consensus().memberId();
       ClusterLog log = log(self, applies);
       var members = new MemberList(Nodes.views(node), log, List::of);
-      var checks = new MemberChecks(log, () -> 0, () -> 0, self, options.cluster(), Nodes.TIMEOUT);
+      var checks = new MemberChecks(log, () -> 0, self, options.cluster(), Nodes.TIMEOUT);
       var transfers = new LeaderTransfers(log, Nodes.TIMEOUT);
       scope.fork("reconfigurer", new Reconfigurer(log, self, members, checks, transfers)::run);
       Await.until("a second attempt", () -> Collections.frequency(calls, "allApplied") > 1);

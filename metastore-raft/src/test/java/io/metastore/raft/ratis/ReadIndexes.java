@@ -2,17 +2,11 @@ package io.metastore.raft.ratis;
 
 import io.metastore.raft.log.ReadIndex;
 import io.metastore.raft.ratis.read.Confirmation;
-import io.metastore.raft.ratis.replication.EntrySenders;
 import java.util.concurrent.CompletableFuture;
 
 /** Access to read indexes for tests of whole nodes. */
 public final class ReadIndexes {
   private ReadIndexes() {}
-
-  /** Returns the senders that a member has while it leads. */
-  public static EntrySenders senders(RatisServer member) {
-    return member.peers().senders();
-  }
 
   /**
    * Asks a leader for the read index, as another member does.

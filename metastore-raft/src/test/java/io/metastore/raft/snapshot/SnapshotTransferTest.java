@@ -367,29 +367,6 @@ final class SnapshotTransferTest {
     assertEquals(1, count(PeerRequest::hasSnapshotBegin));
   }
 
-  /** Up to release 0.4.0, the same id may name another snapshot after the connection is back. */
-  @Test
-  void whatIsHalfReceivedWhenALeaderOfAnEarlierReleaseIsLostIsDiscarded() throws Exception {
-    Semaphore pieces = new Semaphore(1);
-    wire =
-        answer -> {
-          if (isPiece(answer) && !pieces.tryAcquire()) {
-            throw MetastoreException.of(ErrorCode.LEADER_CHANGED);
-          }
-          return answer.toBuilder().clearSnapshotIndex().build();
-        };
-    SnapshotInstaller installer = installer();
-    IOException lost = assertThrows(IOException.class, () -> installer.fetch(LEADER, 0));
-    assertTrue(lost.toString().contains("does not send its snapshot"), lost::toString);
-    assertEquals(0, restores.availablePermits());
-    // The next attempt starts from the beginning.
-    assertFalse(Files.exists(folders.incoming()));
-    wire = answer -> answer.toBuilder().clearSnapshotIndex().build();
-    SnapshotInstaller.Installed snapshot = installer.fetch(LEADER, 0);
-    installer.discard(snapshot);
-    assertNothingCounts();
-  }
-
   @Test
   void aRestoreThatFailsLeavesNothingAndNobodyWaiting() throws Exception {
     restoreFails.set(true);

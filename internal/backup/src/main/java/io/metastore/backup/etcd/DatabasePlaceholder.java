@@ -31,8 +31,7 @@ public final class DatabasePlaceholder {
       """
           .getBytes(StandardCharsets.US_ASCII);
 
-  // Earlier releases, and their script to-etcd.sh, take a folder with the other text for one
-  // without
+  // The script to-etcd.sh of older releases takes a folder with the other text for one without
   // data. So this text must not begin like that one. It never changes either.
   private static final byte[] TEXT_WITH_DATA =
       """
@@ -74,10 +73,8 @@ public final class DatabasePlaceholder {
    * Gives the directory of a member a placeholder, unless etcd has files there that were not taken
    * over. Those that were move to {@link #FORMER_FILES}. After a crash, another call completes
    * this.
-   *
-   * @param marked true to keep a {@link TakeoverMark} for the placeholder
    */
-  public static void write(Path directory, boolean marked) throws IOException {
+  public static void write(Path directory) throws IOException {
     boolean occupied = EtcdDirectory.isOne(directory);
     if (occupied && !TakeoverMark.holds(directory)) {
       return;
@@ -85,11 +82,7 @@ public final class DatabasePlaceholder {
     if (!isIn(directory)) {
       replaceDatabase(directory, directory, TEXT, occupied);
     }
-    if (!marked) {
-      TakeoverMark.delete(directory);
-    } else if (!TakeoverMark.holds(directory)) {
-      TakeoverMark.write(directory);
-    }
+    TakeoverMark.delete(directory);
   }
 
   /**

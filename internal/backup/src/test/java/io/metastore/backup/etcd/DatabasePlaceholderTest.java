@@ -49,7 +49,7 @@ final class DatabasePlaceholderTest {
     if (steps == 3) {
       Files.createLink(former.resolve("snap/db"), member.resolve("snap/db"));
     }
-    DatabasePlaceholder.write(data, false);
+    DatabasePlaceholder.write(data);
     assertAside("old", DatabasePlaceholder.FORMER_FILES);
   }
 
@@ -57,7 +57,7 @@ final class DatabasePlaceholderTest {
   void aSecondTakeoverKeepsTheFilesOfTheFirst() throws IOException {
     for (String content : List.of("first", "second")) {
       takenOver(content);
-      DatabasePlaceholder.write(data, false);
+      DatabasePlaceholder.write(data);
     }
     assertAside("first", DatabasePlaceholder.FORMER_FILES);
     assertAside("second", DatabasePlaceholder.FORMER_FILES + "-2");

@@ -63,7 +63,7 @@ public enum ClusterVersion {
 
   /** Returns what a member supports that announces nothing. */
   public static VersionSupport unannounced() {
-    return io.metastore.core.version.ClusterVersion.unannounced();
+    return VersionSupport.newBuilder().setMin(2).setMax(2).build();
   }
 
   /**

@@ -15,8 +15,7 @@ import java.util.Optional;
  */
 public enum ClusterVersion {
   /**
-   * Version of a cluster that has stored none. Its members may not know introductions. Release
-   * 0.0.2 called itself by the name in this row.
+   * Version of a cluster that has stored none. Release 0.0.2 called itself by the name in this row.
    */
   V2(2, "0.1.0-SNAPSHOT", 2, List.of()),
 
@@ -67,8 +66,11 @@ public enum ClusterVersion {
           "metastorepb.KeyHolder.fingerprint",
           "metastorepb.KeyHolder.guards_clients"));
 
-  /** The oldest version that this release supports. */
+  /** The oldest version that this release supports. Stored data may have any version. */
   public static final ClusterVersion OLDEST = V2;
+
+  /** The newest version of the previous release. Each other member must support it. */
+  public static final ClusterVersion PREVIOUS = V7;
 
   /** The newest version that this release supports, and that of a new cluster. */
   public static final ClusterVersion NEWEST = V8;
@@ -129,11 +131,6 @@ public enum ClusterVersion {
         .setMax(NEWEST.number)
         .setCurrent(current)
         .build();
-  }
-
-  /** Returns what a member supports that announces nothing. */
-  public static VersionSupport unannounced() {
-    return VersionSupport.newBuilder().setMin(V2.number).setMax(V2.number).build();
   }
 
   /**

@@ -22,10 +22,6 @@ final class EventsClient {
   /** Time for which a member waits for a silent one before it reports. */
   private static final Duration SILENCE = Duration.ofSeconds(2);
 
-  private static final String NO_EVENTS =
-      " runs etcd or an earlier release, which has no events: read its log, or name an upgraded"
-          + " member in --endpoints";
-
   private EventsClient() {}
 
   /** Returns the report of the first endpoint that can collect events. */
@@ -34,12 +30,7 @@ final class EventsClient {
     for (URI endpoint : options.endpoints()) {
       try (RemoteMember member = RemoteMember.open(endpoint, options)) {
         member.sendPassword();
-        ClusterReport report =
-            member.call(ToolCalls.CLUSTER, request, options.requestTimeout().plus(SILENCE));
-        if (report.getMembersList().stream().anyMatch(one -> one.getReport().hasEvents())) {
-          return report;
-        }
-        reasons.add(endpoint + NO_EVENTS);
+        return member.call(ToolCalls.CLUSTER, request, options.requestTimeout().plus(SILENCE));
       } catch (StatusRuntimeException e) {
         reasons.add(reason(endpoint, e.getStatus()));
       }
@@ -50,9 +41,8 @@ final class EventsClient {
   /** Returns why an endpoint has failed. Throws if the others would refuse the user too. */
   private static String reason(URI endpoint, Status status) {
     ErrorCode code = ErrorCode.ofText(String.valueOf(status.getDescription()));
-    // An earlier release takes the password for a token.
-    if (status.getCode() == Status.Code.UNIMPLEMENTED || code == ErrorCode.INVALID_AUTH_TOKEN) {
-      return endpoint + NO_EVENTS;
+    if (status.getCode() == Status.Code.UNIMPLEMENTED) {
+      return endpoint + " runs etcd, which has no events: read its log";
     }
     if (ClusterFailures.exitCode(code) == ExitCodes.DENIED) {
       throw ClusterFailures.explain(MetastoreException.of(code), endpoint.toString());

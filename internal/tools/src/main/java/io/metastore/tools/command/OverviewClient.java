@@ -66,7 +66,7 @@ final class OverviewClient implements AutoCloseable {
   /**
    * Returns the report of one endpoint without a login, which needs a quorum and a voter.
    *
-   * @throws MetastoreException if there is none, as from etcd and earlier releases
+   * @throws MetastoreException if there is none, as from etcd
    */
   ClusterReport clusterByPassword(URI endpoint) throws IOException {
     Duration timeout = options.requestTimeout().plus(SILENCE);
@@ -131,8 +131,7 @@ final class OverviewClient implements AutoCloseable {
       }
       reasons.add(
           isUnknownCall(status)
-              ? failure.getKey()
-                  + " runs etcd or an earlier release, which does not report its callers"
+              ? failure.getKey() + " runs etcd , which does not report its callers"
               : ClusterFailures.at(failure.getKey(), status));
     }
     return new CommandFailure(ExitCodes.UNAVAILABLE, String.join("; ", reasons));

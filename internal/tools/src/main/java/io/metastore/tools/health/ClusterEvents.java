@@ -70,8 +70,6 @@ public record ClusterEvents(List<Event> events, boolean more, List<Gap> missing)
       own.getEventsList().forEach(event -> events.add(event(member, event, names)));
       if (!entry.getAnswers()) {
         missing.add(new Gap(member, "does not answer, so its events are missing"));
-      } else if (!entry.getReport().hasEvents()) {
-        missing.add(new Gap(member, "runs an earlier release, which keeps no events; see its log"));
       } else if (own.getDropped() > 0) {
         String reason = "had no room for " + own.getDropped() + " older events; see its log";
         missing.add(new Gap(member, reason));

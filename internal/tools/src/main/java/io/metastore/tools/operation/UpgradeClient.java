@@ -70,7 +70,7 @@ final class UpgradeClient {
 
   private static String describe(Status status) {
     if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-      return "runs a release without `metastore upgrade`";
+      return "runs etcd, which has no `metastore upgrade`";
     }
     return switch (code(status)) {
       case USER_EMPTY, PERMISSION_DENIED -> "needs a user with the role root (--user)";

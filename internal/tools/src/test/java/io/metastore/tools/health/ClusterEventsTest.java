@@ -56,13 +56,11 @@ class ClusterEventsTest {
   void eachMemberWhoseEventsAreLackingIsNamedWithTheReason() {
     events("calm", 1);
     events("full", 2).setDropped(7);
-    member("old", 3).getReportBuilder().setVersion("0.6.0");
     member("silent", 4).setAnswers(false);
 
     assertEquals(
         List.of(
             "full had no room for 7 older events; see its log",
-            "old runs an earlier release, which keeps no events; see its log",
             "silent does not answer, so its events are missing"),
         merged(0, 1).missing().stream().map(gap -> gap.member() + " " + gap.reason()).toList());
   }

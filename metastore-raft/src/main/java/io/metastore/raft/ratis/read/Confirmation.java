@@ -18,12 +18,9 @@ public record Confirmation(long member, long term) {
     return new Confirmation(fields.getLong(), fields.getLong());
   }
 
-  /**
-   * Returns the body of a request. Its last byte is reserved and must be 0: up to release 0.2.0, a
-   * leader takes any other value for the request of a read lease.
-   */
+  /** Returns the body of a request. */
   public byte[] encoded() {
-    return ByteBuffer.allocate(2 * Long.BYTES + 1).putLong(member).putLong(term).array();
+    return ByteBuffer.allocate(2 * Long.BYTES).putLong(member).putLong(term).array();
   }
 
   RaftPeerId peer() {

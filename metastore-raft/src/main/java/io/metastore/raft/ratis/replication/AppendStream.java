@@ -181,19 +181,15 @@ final class AppendStream {
       }
     } catch (IOException | RuntimeException e) {
       end(new End.Failed(e));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      end(new End.Failed(e));
     }
   }
 
-  private void confirmed(Sent sent, AppendEntriesReplyProto reply) throws InterruptedException {
+  private void confirmed(Sent sent, AppendEntriesReplyProto reply) {
     if (sender.isReplaced()) {
       end(new End.Outdated());
       return;
     }
     long match = reply.getMatchIndex();
-    sender.awaitEarlierReadLeases();
     boolean further;
     lock.lock();
     try {

@@ -1,7 +1,6 @@
 package io.metastore.raft.ratis.replication;
 
 import io.metastore.core.message.ConfirmedEntries;
-import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.log.RaftLog.RetryableException;
@@ -62,8 +61,6 @@ public final class EntrySender extends LogAppenderBase {
    */
   private static final int UNREADABLE_MAX = 20;
 
-  // Ratis creates a sender only after this member has won its election.
-  private final long createdNanos = System.nanoTime();
   private final Peers peers;
   private final EntrySenders senders;
   private final long term;
@@ -216,15 +213,6 @@ public final class EntrySender extends LogAppenderBase {
           getFollower().setNextIndex(getNextIndexForInconsistency(first, reply.getNextIndex()));
       case SUCCESS, UNRECOGNIZED -> throw new IOException("unknown result of " + this);
     }
-  }
-
-  /**
-   * Called before the follower's copy of an entry counts for the majority. A member of release
-   * 0.2.0 or earlier may hold a read lease from an earlier leader. That member answers reads
-   * without asking anybody, and relies on every new leader to commit nothing at first (ADR 67).
-   */
-  void awaitEarlierReadLeases() throws InterruptedException {
-    TaskScope.pause(senders.readLeaseMax().toNanos() - (System.nanoTime() - createdNanos));
   }
 
   /** Returns true if the follower's answers must not count, because it has lost its data. */

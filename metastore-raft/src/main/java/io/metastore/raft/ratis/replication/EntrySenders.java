@@ -1,6 +1,5 @@
 package io.metastore.raft.ratis.replication;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,7 +16,6 @@ public final class EntrySenders {
   private final Map<RaftPeerId, EntrySender> senders = new ConcurrentHashMap<>();
   private final Set<RaftPeerId> replicas = ConcurrentHashMap.newKeySet();
   private final AtomicLong calls = new AtomicLong();
-  private volatile Duration readLeaseMax = Duration.ofMillis(25);
   // Set while the member starts.
   private volatile LongPredicate indispensable = term -> false;
 
@@ -28,21 +26,6 @@ public final class EntrySenders {
 
   boolean mustStay(long term) {
     return indispensable.test(term);
-  }
-
-  /** Returns true if a voter answers that does not understand the mark of a stalled disk. */
-  public boolean areStallsIgnored() {
-    return senders.values().stream().anyMatch(sender -> sender.heartbeats().ignoresStalls());
-  }
-
-  /** Returns the time in which the read leases of earlier terms end. Older members rely on it. */
-  public Duration readLeaseMax() {
-    return readLeaseMax;
-  }
-
-  /** Changes that time. For tests, in which a slow machine would hide so short a wait. */
-  public void setReadLeaseMax(Duration time) {
-    readLeaseMax = time;
   }
 
   /**

@@ -57,9 +57,8 @@ public final class Heartbeats {
    * Heartbeat that the follower has accepted.
    *
    * @param oneWay true if the follower cannot connect to this member
-   * @param ignoresStalls true for a voter of a release up to 0.7.0
    */
-  private record Accepted(long sentNanos, boolean oneWay, boolean ignoresStalls) {}
+  private record Accepted(long sentNanos, boolean oneWay) {}
 
   private final EntrySender sender;
   private final EntrySenders senders;
@@ -197,10 +196,7 @@ public final class Heartbeats {
     }
     sender.getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
     connectivity.answered(reply);
-    boolean earlierVoter =
-        !StallMark.isIn(reply)
-            && sender.getServer().getRaftConf().getPeer(sender.getFollowerId()) != null;
-    accepted = new Accepted(sentNanos, ConnectivityMonitor.isOneWay(reply), earlierVoter);
+    accepted = new Accepted(sentNanos, ConnectivityMonitor.isOneWay(reply));
     return true;
   }
 
@@ -208,7 +204,7 @@ public final class Heartbeats {
   private void acceptedByReplica(long sentNanos, long commitIndex) {
     boolean returned = accepted == null;
     boolean unused = sender.getFollower().updateCommitIndex(commitIndex);
-    accepted = new Accepted(sentNanos, false, false);
+    accepted = new Accepted(sentNanos, false);
     backoff.reset();
     if (returned) {
       sender.wake();
@@ -259,14 +255,9 @@ public final class Heartbeats {
     return last != null && last.oneWay();
   }
 
-  boolean ignoresStalls() {
-    Accepted last = accepted;
-    return last != null && last.ignoresStalls();
-  }
-
   private byte[] request() throws IOException {
     AppendEntriesRequestProto request = unmarked();
-    return peers.settings().disks().isBlocked() && !senders.areStallsIgnored()
+    return peers.settings().disks().isBlocked()
         ? request.toBuilder().mergeUnknownFields(StallMark.FIELD).build().toByteArray()
         : request.toByteArray();
   }

@@ -1,7 +1,6 @@
 package io.metastore.raft.ratis.rpc;
 
 import io.metastore.core.message.PeerRequest;
-import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.incarnation.AdmissionRounds;
 import io.metastore.raft.incarnation.Incarnation;
@@ -36,14 +35,12 @@ final class PeerGate {
   private final Incarnation incarnation;
   private final AdmissionRounds admission;
   private final Removals removals;
-  private final PeerVersions versions;
 
   PeerGate(Greeting self, LocalMember member, AdmissionRounds admission) {
     this.self = self;
     this.incarnation = member.incarnation();
     this.admission = admission;
     this.removals = member.removals();
-    this.versions = member.versions();
   }
 
   /** Checks a request of Raft. */
@@ -60,9 +57,8 @@ final class PeerGate {
 
   /** Checks a question outside the log. */
   void check(Greeting from, PeerRequest question) throws IOException {
-    if (question.hasMembers() && !question.hasSupport()) {
-      // One that says what it supports stops by itself, at its first introduction.
-      versions.requireSupportedBy("the member that joins", ClusterVersion.unannounced());
+    if (question.hasMembers() || question.hasEnrol()) {
+      PeerVersions.requireRecent("the member that joins", question.getSupport());
     }
     if (question.hasMembers()
         || question.hasEnrol()

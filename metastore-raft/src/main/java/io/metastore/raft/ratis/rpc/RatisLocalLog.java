@@ -1,39 +1,25 @@
 package io.metastore.raft.ratis.rpc;
 
-import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.ConfirmedEntries;
 import io.metastore.core.message.LastEntry;
 import io.metastore.core.message.LogStanding;
-import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberAddress;
-import io.metastore.core.message.PeerNothing;
-import io.metastore.core.message.PeerRequest;
 import io.metastore.raft.incarnation.LocalLog;
 import io.metastore.raft.options.PeerUrls;
-import io.metastore.raft.peer.PeerClient;
 import io.metastore.raft.ratis.election.TermLock;
 import io.metastore.raft.ratis.peer.LastEntries;
 import io.metastore.raft.ratis.peer.RatisIds;
-import io.metastore.raft.ratis.read.Confirmation;
 import io.metastore.raft.ratis.replication.EntrySender;
-import io.metastore.raft.transport.RequestFailedException;
-import io.metastore.raft.transport.RequestKind;
-import io.metastore.raft.transport.SerialConnection;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Candidacy;
-import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.util.ProtoUtils;
 
 /**
  * Adapter that gives the admission of members their {@link LocalLog}: it reads term, last entry and
@@ -140,65 +126,5 @@ final class RatisLocalLog implements LocalLog {
               return term;
             });
     peers.reconnect();
-  }
-
-  /** Asks by requests that change nothing: a pre-vote, a read index, and the members. */
-  @Override
-  public LogStanding standingOf(SerialConnection member) throws IOException {
-    RaftServer.Division division = peers.division();
-    long self = RatisIds.member(division.getId());
-    RequestVoteReplyProto before = preVote(division, member);
-    List<Member> members;
-    try {
-      // Only a leader answers. The latest possible term keeps this member out of its majority.
-      var unused =
-          member.ask(RequestKind.READ_INDEX, new Confirmation(self, Long.MAX_VALUE).encoded());
-      PeerRequest question =
-          PeerRequest.newBuilder()
-              .setMembers(PeerNothing.getDefaultInstance())
-              .setTimeoutMillis(peers.settings().silenceMax().toMillis())
-              .build();
-      members =
-          PeerClient.decode(member.ask(RequestKind.QUESTION, question.toByteArray()))
-              .getMembersList();
-    } catch (RequestFailedException | MetastoreException follows) {
-      members = List.of();
-    }
-    RequestVoteReplyProto after = preVote(division, member);
-    LastEntry last = LastEntries.from(TermIndex.valueOf(after.getLastEntry()));
-    LogStanding own = standing();
-    LogStanding.Builder standing =
-        LogStanding.newBuilder()
-            .setTerm(after.getTerm())
-            .setLast(last)
-            .setLeads(!members.isEmpty() && before.getTerm() == after.getTerm())
-            .setBlank(
-                own.getBlank() && after.getTerm() == own.getTerm() && last.equals(own.getLast()));
-    for (Member other : members) {
-      // A member without a name has not started, and is not in the configuration.
-      if (!other.getIsLearner() && !other.getName().isEmpty()) {
-        standing.addVoters(other.getID());
-        standing.addAddresses(
-            MemberAddress.newBuilder()
-                .setMember(other.getID())
-                .setAddress(PeerUrls.address(other)));
-      }
-    }
-    return standing.build();
-  }
-
-  private static RequestVoteReplyProto preVote(
-      RaftServer.Division division, SerialConnection member) throws IOException {
-    RequestVoteRequestProto request =
-        RequestVoteRequestProto.newBuilder()
-            .setServerRequest(
-                RaftRpcRequestProto.newBuilder()
-                    .setRequestorId(division.getId().toByteString())
-                    .setReplyId(RatisIds.peer(member.peer().member()).toByteString())
-                    .setRaftGroupId(
-                        ProtoUtils.toRaftGroupIdProtoBuilder(division.getMemberId().getGroupId())))
-            .setPreVote(true)
-            .build();
-    return RequestVoteReplyProto.parseFrom(member.ask(RequestKind.VOTE, request.toByteArray()));
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.metastore.core.message.Enrolment;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.version.ClusterVersion;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -107,24 +109,27 @@ class PeerGateTest {
       assertAnswered(
           member,
           Greeting.STRANGER,
-          PeerRequest.newBuilder().setMembers(PeerNothing.getDefaultInstance()));
+          PeerRequest.newBuilder()
+              .setMembers(PeerNothing.getDefaultInstance())
+              .setSupport(ClusterVersion.support(ClusterVersion.V2.record())));
     }
   }
 
   @Test
-  void aReleaseWithoutTheClusterVersionCannotJoin() throws Exception {
+  void aReleaseBeforeThePreviousOneCannotJoin() throws Exception {
     try (LoneFollower member = new LoneFollower(temp, false, true)) {
-      member.version = ClusterVersion.V3;
-      PeerRequest.Builder question =
-          PeerRequest.newBuilder().setMembers(PeerNothing.getDefaultInstance());
-      byte[] unannounced = question.build().toByteArray();
-      assertThrows(
-          ProtocolException.class,
-          () -> member.handle(Greeting.STRANGER, RequestKind.QUESTION, unannounced));
-      assertAnswered(
-          member,
-          Greeting.STRANGER,
-          question.setSupport(ClusterVersion.support(ClusterVersion.V2.record())));
+      for (PeerRequest.Builder question :
+          List.of(
+              PeerRequest.newBuilder().setMembers(PeerNothing.getDefaultInstance()),
+              PeerRequest.newBuilder().setEnrol(Enrolment.getDefaultInstance()))) {
+        question.getSupportBuilder().setMax(ClusterVersion.V6.number());
+        byte[] old = question.build().toByteArray();
+        assertThrows(
+            ProtocolException.class,
+            () -> member.handle(Greeting.STRANGER, RequestKind.QUESTION, old));
+        question.getSupportBuilder().setMax(ClusterVersion.PREVIOUS.number());
+        assertAnswered(member, Greeting.STRANGER, question);
+      }
     }
   }
 

@@ -125,7 +125,8 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner, PeerAuthori
             options, memory, views, readers, replication, upkeep.maintenance(), timer);
     replication.log().onChange(clients.leaseExpirer()::wake);
     ApplyListeners listeners = clients.listeners(upkeep.listeners(), this::clusterChanged);
-    stateMachine = StateMachine.of(engine, views, replication.proposer(), listeners, memory);
+    stateMachine =
+        StateMachine.of(engine, views, replication.proposer().outcomes(), listeners, memory);
     applyLoop = new ApplyLoop(stateMachine, upkeep.flusher(), options.metrics());
     guards =
         new Guards(options, directory, disks, views, stateMachine.digests(), replication, clients);

@@ -30,7 +30,6 @@ import io.metastore.raft.lifecycle.Readiness;
 import io.metastore.raft.lifecycle.ReadinessState.Need;
 import io.metastore.raft.lifecycle.ReplicaGuard;
 import io.metastore.raft.lifecycle.Startup;
-import io.metastore.raft.log.ProposeStage;
 import io.metastore.raft.log.Proposer;
 import io.metastore.raft.log.ReadBarrier;
 import io.metastore.raft.maintenance.DamageMark;
@@ -87,7 +86,6 @@ final class Replication {
   private final ScopeTimer timer;
   private final ClusterClock clock = new ClusterClock(InstantSource.system(), System::nanoTime);
   private final RatisServer ratis;
-  private final ProposeStage stage;
   private final RatisRaftLog log;
   private final PeerClient peers;
   private final Proposer proposer;
@@ -124,15 +122,10 @@ final class Replication {
     TuningOptions tuning = options.tuning();
     BooleanSupplier electable = () -> disks.work() && !views.isDistrusted();
     ratis = new RatisServer(options, directory, isAlone(), localPeer, disks, electable);
-    var limits =
-        new ProposeStage.Limits(
-            tuning.limits().proposalQueueMax(),
-            memory.bytes(MemoryShare.PROPOSALS),
-            memory.bytes(MemoryShare.ENTRIES));
-    stage = new ProposeStage(limits, ratis::leads, timer, clock::micros);
-    log = new RatisRaftLog(ratis, timer, tuning.peerTimeout(), tuning.electionTimeout(), stage);
+    log = new RatisRaftLog(ratis, timer, tuning.peerTimeout(), tuning.electionTimeout());
     peers = new PeerClient(ratis::link, ratis::address);
-    proposer = newProposer();
+    proposer = newProposer(memory);
+    log.onChange(proposer.appends()::leadershipChanged);
     barrier =
         new ReadBarrier(
             log, timer, Readers.WAITING_MAX, tuning.requestTimeout(), options.metrics());
@@ -168,11 +161,17 @@ final class Replication {
     }
   }
 
-  private Proposer newProposer() {
+  private Proposer newProposer(MemoryBudget memory) {
     // Identifies this run of the member; never 0. Even, so that it can be the id of a history.
     long origin = new SecureRandom().nextLong(1, Long.MAX_VALUE) << 1;
-    return new Proposer(
-        log, stage, origin, DRAIN_MAX, options.tuning().leaderMissedWithin(), options.metrics());
+    var limits =
+        new Proposer.Limits(
+            options.tuning().limits().proposalQueueMax(),
+            memory.bytes(MemoryShare.PROPOSALS),
+            memory.bytes(MemoryShare.ENTRIES),
+            DRAIN_MAX,
+            options.tuning().leaderMissedWithin());
+    return new Proposer(log, limits, origin, timer, clock::micros, options.metrics());
   }
 
   private Archiver newArchiver(BackupPlan archive) {
@@ -197,11 +196,13 @@ final class Replication {
     if (damage != null && !options.maintenance().divergence().rebuild()) {
       throw DamageMark.refusal(directory.path(), "--on-corruption=stop forbids a rebuild", damage);
     }
+    var observer =
+        new RatisStateMachine.Observer(log::stateChanged, proposer.appends()::storeApplies);
     ratis.start(
         PeerUrls.address(options.member().advertisePeerUrls()),
         new RatisStateMachine(
-            applyLoop, views.state(), flusher::flushed, listener, log, damage != null),
-        stage::append,
+            applyLoop, views.state(), flusher::flushed, listener, observer, damage != null),
+        proposer.appends()::add,
         earlierBackups::objection,
         timer);
     // The log has the newest configuration, and the store may not.
@@ -360,7 +361,7 @@ final class Replication {
 
   /** Returns the sizes of the proposals and entries that wait in memory. */
   List<Backlog> backlogs() {
-    return List.of(proposer.backlog(), stage.backlog(), ratis.backlog());
+    return List.of(proposer.backlog(), proposer.appends().backlog(), ratis.backlog());
   }
 
   InstantSource clock() {

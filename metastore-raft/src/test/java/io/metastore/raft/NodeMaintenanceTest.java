@@ -26,6 +26,7 @@ import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.quota.DiskAlarm;
+import io.metastore.core.reply.ReplyReader;
 import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.testkit.storage.TestThreads;
@@ -131,7 +132,10 @@ final class NodeMaintenanceTest {
                 .compact(
                     CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build(),
                     TIMEOUT));
-        var unused = node.store().openTxn(lists, TIMEOUT); // never read, and closed with the member
+        var unused =
+            node.store()
+                .openTxn(
+                    lists, TIMEOUT, ReplyReader.LOCAL); // never read, and closed with the member
       }
       assertTrue(node.store().status().getDbSize() > quota, "the readers hold too little");
       assertEquals(List.of(), node.store().alarms());

@@ -115,7 +115,7 @@ class PipelineIT {
   @Test
   void aLeaderWithAStalledStoreForwardsProposalsWhenItFollows() throws Exception {
     // As if the store never finished a commit.
-    replication("n1").log().applying(true);
+    replication("n1").proposer().appends().storeApplies(true);
     CompletableFuture<?> put = Nodes.putAsync(cluster.node("n1"), "k", "");
     replication("n1").membership().transferLeadership(Nodes.TIMEOUT, "a test");
     Nodes.get(put);
@@ -124,10 +124,10 @@ class PipelineIT {
 
   @Test
   void aReadAtTheLeaderDoesNotWaitForEntriesThatWait() throws Exception {
-    replication("n1").log().applying(true);
+    replication("n1").proposer().appends().storeApplies(true);
     CompletableFuture<?> put = Nodes.putAsync(cluster.node("n1"), "k", "");
     Nodes.get(replication("n1").consensus().readBarrier().await());
-    replication("n1").log().applying(false);
+    replication("n1").proposer().appends().storeApplies(false);
     Nodes.get(put);
     assertEquals(List.of("first", "k"), Nodes.keys(cluster.node("n1")));
   }

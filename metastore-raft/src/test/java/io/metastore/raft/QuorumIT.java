@@ -26,6 +26,7 @@ import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.RevisionAtRequest;
 import io.metastore.core.message.TxnRequest;
+import io.metastore.core.reply.ReplyReader;
 import io.metastore.raft.ratis.Callers;
 import io.metastore.testkit.network.Link;
 import java.net.InetAddress;
@@ -177,9 +178,9 @@ class QuorumIT {
       for (CompletableFuture<?> call :
           List.<CompletableFuture<?>>of(
               store.range(get, brief),
-              store.openRange(get, brief),
+              store.openRange(get, brief, ReplyReader.LOCAL),
               store.txn(txn, brief),
-              store.openTxn(txn, brief),
+              store.openTxn(txn, brief, ReplyReader.LOCAL),
               store.deleteRange(delete.setPrevKv(true).build(), brief),
               store.origins(OriginsRequest.getDefaultInstance(), brief),
               store.revisionAt(RevisionAtRequest.getDefaultInstance(), brief),

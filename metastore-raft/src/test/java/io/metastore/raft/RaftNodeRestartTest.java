@@ -102,9 +102,7 @@ final class RaftNodeRestartTest {
   private static void oneRound() throws Exception {
     FakeRaftLog log = new FakeRaftLog();
     try (TaskScope scope = TaskScope.open("round")) {
-      Proposer proposer =
-          new Proposer(
-              log, log.stage(10), 1, Duration.ofMillis(1), Duration.ofSeconds(2), NodeMetrics.NONE);
+      Proposer proposer = log.proposer(10, 1, Duration.ofMillis(1), NodeMetrics.NONE);
       ReadBarrier barrier =
           new ReadBarrier(log, TestTimer.SHARED, 10, Nodes.TIMEOUT, NodeMetrics.NONE);
       FakeRaftLog.start(proposer, scope);

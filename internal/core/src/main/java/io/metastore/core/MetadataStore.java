@@ -86,23 +86,11 @@ public interface MetadataStore {
    * place. The caller must close the response, or cancel the future.
    */
   default CompletableFuture<OpenResponse<RangeResponse>> openRange(
-      RangeRequest request, Duration timeout) {
-    return openRange(request, timeout, ReplyReader.LOCAL);
-  }
-
-  /** The same for a reader that may be outside this process. */
-  default CompletableFuture<OpenResponse<RangeResponse>> openRange(
       RangeRequest request, Duration timeout, ReplyReader reader) {
     return range(request, timeout).thenApply(OpenResponse::of);
   }
 
   /** Writes a key like {@link #put}, with a response like that of {@link #openRange}. */
-  default CompletableFuture<OpenResponse<PutResponse>> openPut(
-      PutRequest request, Duration timeout) {
-    return openPut(request, timeout, ReplyReader.LOCAL);
-  }
-
-  /** The same for a reader that may be outside this process. */
   default CompletableFuture<OpenResponse<PutResponse>> openPut(
       PutRequest request, Duration timeout, ReplyReader reader) {
     return put(request, timeout).thenApply(OpenResponse::of);
@@ -110,23 +98,11 @@ public interface MetadataStore {
 
   /** Deletes keys like {@link #deleteRange}, with a response like that of {@link #openRange}. */
   default CompletableFuture<OpenResponse<DeleteRangeResponse>> openDeleteRange(
-      DeleteRangeRequest request, Duration timeout) {
-    return openDeleteRange(request, timeout, ReplyReader.LOCAL);
-  }
-
-  /** The same for a reader that may be outside this process. */
-  default CompletableFuture<OpenResponse<DeleteRangeResponse>> openDeleteRange(
       DeleteRangeRequest request, Duration timeout, ReplyReader reader) {
     return deleteRange(request, timeout).thenApply(OpenResponse::of);
   }
 
   /** Runs a transaction like {@link #txn}, with a response like that of {@link #openRange}. */
-  default CompletableFuture<OpenResponse<TxnResponse>> openTxn(
-      TxnRequest request, Duration timeout) {
-    return openTxn(request, timeout, ReplyReader.LOCAL);
-  }
-
-  /** The same for a reader that may be outside this process. */
   default CompletableFuture<OpenResponse<TxnResponse>> openTxn(
       TxnRequest request, Duration timeout, ReplyReader reader) {
     return txn(request, timeout).thenApply(OpenResponse::of);

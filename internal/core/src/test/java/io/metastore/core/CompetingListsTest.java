@@ -101,10 +101,10 @@ final class CompetingListsTest {
       var alike =
           IntStream.range(0, 7)
               .mapToObj(i -> member.as(Identity.TRUSTED, Ticket.of("shop", i)))
-              .map(client -> client.openRange(ALL, TIMEOUT))
+              .map(client -> client.openRange(ALL, TIMEOUT, ReplyReader.LOCAL))
               .toList();
       assertEquals(6, alike.stream().filter(CompletableFuture::isDone).count());
-      member.openRange(ALL, TIMEOUT).resultNow().close();
+      member.openRange(ALL, TIMEOUT, ReplyReader.LOCAL).resultNow().close();
 
       alike.getLast().cancel(false);
       alike.subList(0, 5).forEach(list -> list.join().close());
@@ -143,7 +143,7 @@ final class CompetingListsTest {
 
   /** Leaves a list before its response, before its records, among them, or after them. */
   private static void leave(MetadataStore client, int step) {
-    var list = client.openRange(ALL, TIMEOUT);
+    var list = client.openRange(ALL, TIMEOUT, ReplyReader.LOCAL);
     if (step == 0 && list.cancel(false)) {
       return;
     }

@@ -8,6 +8,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.TxnRequest;
+import io.metastore.core.reply.ReplyReader;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -27,9 +28,9 @@ final class KeyLimitTest {
         for (var call :
             List.of(
                 store.put(put.build(), TIMEOUT),
-                store.openPut(put.build(), TIMEOUT),
+                store.openPut(put.build(), TIMEOUT, ReplyReader.LOCAL),
                 store.txn(Ops.txn(Ops.put("a", ""), Ops.put(put)).build(), TIMEOUT),
-                store.openTxn(Ops.txn(nested).build(), TIMEOUT))) {
+                store.openTxn(Ops.txn(nested).build(), TIMEOUT, ReplyReader.LOCAL))) {
           assertEquals(ErrorCode.KEY_TOO_LONG, refusal(call));
         }
       }

@@ -28,6 +28,7 @@ import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.reply.OpenResponse;
+import io.metastore.core.reply.ReplyReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -194,7 +195,7 @@ final class ListPathTest {
         List<Integer> unput = new ArrayList<>(IntStream.range(0, KEYS / 2).boxed().toList());
         TxnRequest txn =
             TxnRequest.newBuilder().addAllSuccess(randomOperations(random, unput, 0)).build();
-        OpenResponse<TxnResponse> open = done(store.openTxn(txn, TIMEOUT));
+        OpenResponse<TxnResponse> open = done(store.openTxn(txn, TIMEOUT, ReplyReader.LOCAL));
         deferred += open.isWhole() ? 0 : 1;
         Reply reply =
             done(plain.consensus.propose(Proposal.newBuilder().setTxn(txn).build(), TIMEOUT));
@@ -204,7 +205,7 @@ final class ListPathTest {
         RangeRequest range = randomRange(random).build();
         assertEncodes(
             done(store.range(range, TIMEOUT)),
-            done(store.openRange(range, TIMEOUT)),
+            done(store.openRange(range, TIMEOUT, ReplyReader.LOCAL)),
             round % 2 == 0,
             "seed " + seed + ": " + range);
       }
@@ -224,7 +225,7 @@ final class ListPathTest {
   void aReplyShowsItsRevisionAfterADeleteAndACompaction() throws IOException {
     fill();
     RangeResponse expected = done(store.range(ALL, TIMEOUT));
-    OpenResponse<RangeResponse> open = done(store.openRange(ALL, TIMEOUT));
+    OpenResponse<RangeResponse> open = done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL));
     done(store.deleteRange(DELETE_ALL.toBuilder().clearPrevKv().build(), TIMEOUT));
     done(store.compact(CompactionRequest.newBuilder().setRevision(KEYS + 2).build(), TIMEOUT));
     assertEncodes(expected, open, true, "the reply has changed");
@@ -234,10 +235,11 @@ final class ListPathTest {
   void largeRepliesWaitForTheirPlaceAndSmallOnesDoNot() throws IOException {
     limit(MIB, 1, 64 * MIB);
     fill();
-    OpenResponse<RangeResponse> first = done(store.openRange(ALL, TIMEOUT));
-    var cancelled = store.openRange(ALL, TIMEOUT);
-    var third = store.openRange(ALL, TIMEOUT);
-    try (var small = done(store.openRange(ALL.toBuilder().setLimit(3).build(), TIMEOUT))) {
+    OpenResponse<RangeResponse> first = done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL));
+    var cancelled = store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL);
+    var third = store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL);
+    try (var small =
+        done(store.openRange(ALL.toBuilder().setLimit(3).build(), TIMEOUT, ReplyReader.LOCAL))) {
       assertEquals(3, small.outline().getKvsCount());
     }
     assertTrue(cancelled.cancel(false));
@@ -248,9 +250,12 @@ final class ListPathTest {
   @Test
   void aSingleRecordWithoutMemoryWaitsForItsPlace() throws IOException {
     fill();
-    OpenResponse<RangeResponse> first = done(store.openRange(ALL, TIMEOUT));
-    var get = passBarriers(store.openRange(Texts.range(key(1)).build(), TIMEOUT));
-    var put = store.openPut(StoreRig.put(key(1), "new").setPrevKv(true).build(), TIMEOUT);
+    OpenResponse<RangeResponse> first = done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL));
+    var get =
+        passBarriers(store.openRange(Texts.range(key(1)).build(), TIMEOUT, ReplyReader.LOCAL));
+    var put =
+        store.openPut(
+            StoreRig.put(key(1), "new").setPrevKv(true).build(), TIMEOUT, ReplyReader.LOCAL);
     assertFalse(get.isDone() || put.isDone());
     first.close();
     KeyValue before = RangeResponse.parseFrom(encoding(done(get))).getKvs(0);
@@ -262,9 +267,12 @@ final class ListPathTest {
   void aListWithAVeryLargeRecordWaitsForALargerPlace() throws IOException {
     limit(0, 2, 64 * MIB);
     put("a", VALUE_BYTES);
-    OpenResponse<RangeResponse> first = done(store.openRange(ALL, TIMEOUT));
+    OpenResponse<RangeResponse> first = done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL));
     put("b", 5 * MIB);
-    var second = store.as(Identity.TRUSTED, Ticket.of("second", "")).openRange(ALL, TIMEOUT);
+    var second =
+        store
+            .as(Identity.TRUSTED, Ticket.of("second", ""))
+            .openRange(ALL, TIMEOUT, ReplyReader.LOCAL);
     assertFalse(second.isDone());
     first.close();
     assertEquals(2, RangeResponse.parseFrom(encoding(done(second))).getKvsCount());
@@ -284,7 +292,8 @@ final class ListPathTest {
     put("a", 200);
     RequestOp get = RequestOp.newBuilder().setRequestRange(Texts.range("a")).build();
     TxnRequest txn = TxnRequest.newBuilder().addAllSuccess(Collections.nCopies(128, get)).build();
-    var open = done(rig.withLargeRequests(replies, 64 * MIB).openTxn(txn, TIMEOUT));
+    var open =
+        done(rig.withLargeRequests(replies, 64 * MIB).openTxn(txn, TIMEOUT, ReplyReader.LOCAL));
     assertEquals(2, tasks.size());
     assertEncodes(done(store.txn(txn, TIMEOUT)), open, true, "the replies differ");
   }
@@ -298,7 +307,8 @@ final class ListPathTest {
       RangeRequest range = randomRange(random).setRevision(random.nextInt(2) * 90L).build();
       RangeResponse expected = done(store.range(range, TIMEOUT));
       List<KeyValue> read = new ArrayList<>();
-      try (OpenResponse<RangeResponse> open = done(store.openRange(range, TIMEOUT))) {
+      try (OpenResponse<RangeResponse> open =
+          done(store.openRange(range, TIMEOUT, ReplyReader.LOCAL))) {
         for (KeyValue kv : open.outline().getKvsList()) {
           open.forEach(
               kv,
@@ -340,16 +350,16 @@ final class ListPathTest {
     limit(MIB, 1, 64 * MIB);
     fill();
     RangeRequest page = ALL.toBuilder().setLimit(5).build();
-    AtomicBoolean wholeDropped = dropOf(done(store.openRange(page, TIMEOUT)));
+    AtomicBoolean wholeDropped = dropOf(done(store.openRange(page, TIMEOUT, ReplyReader.LOCAL)));
     tick(600);
     assertFalse(wholeDropped.get());
-    OpenResponse<RangeResponse> large = done(store.openRange(page, TIMEOUT));
+    OpenResponse<RangeResponse> large = done(store.openRange(page, TIMEOUT, ReplyReader.LOCAL));
     AtomicBoolean largeDropped = dropOf(large);
     KeyValue rest = large.outline().getKvsList().getLast();
     tick(600);
     assertTrue(wholeDropped.get());
     assertFalse(largeDropped.get());
-    var waiting = store.openRange(ALL, TIMEOUT);
+    var waiting = store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL);
     tick(1);
     done(waiting).close();
     assertTrue(largeDropped.get());
@@ -359,7 +369,7 @@ final class ListPathTest {
   @Test
   void aReaderIsDroppedAfterFifteenMinutesInAll() {
     fill();
-    OpenResponse<RangeResponse> large = done(store.openRange(ALL, TIMEOUT));
+    OpenResponse<RangeResponse> large = done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL));
     AtomicBoolean dropped = dropOf(large);
     for (int i = 0; i < 15 * 3; i++) {
       done(large.next(large.outline().getKvsList().getLast()));
@@ -374,12 +384,18 @@ final class ListPathTest {
   void aStalledReaderLosesItsPlaceAfterFiveSecondsIfAnotherNeedsIt() {
     limit(0, 2, 64 * MIB);
     fill();
-    AtomicBoolean longest = dropOf(done(store.openRange(ALL, TIMEOUT)));
+    AtomicBoolean longest = dropOf(done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL)));
     tick(1);
     try (OpenResponse<RangeResponse> second =
-        done(store.as(Identity.TRUSTED, Ticket.of("second", "")).openRange(ALL, TIMEOUT))) {
+        done(
+            store
+                .as(Identity.TRUSTED, Ticket.of("second", ""))
+                .openRange(ALL, TIMEOUT, ReplyReader.LOCAL))) {
       AtomicBoolean notNeeded = dropOf(second);
-      var waiting = store.as(Identity.TRUSTED, Ticket.of("third", "")).openRange(ALL, TIMEOUT);
+      var waiting =
+          store
+              .as(Identity.TRUSTED, Ticket.of("third", ""))
+              .openRange(ALL, TIMEOUT, ReplyReader.LOCAL);
       tick(4);
       assertFalse(waiting.isDone());
       tick(10);
@@ -402,10 +418,10 @@ final class ListPathTest {
             .build();
     for (CompletableFuture<?> call :
         List.of(
-            store.openRange(ALL, TIMEOUT),
-            store.openDeleteRange(DELETE_ALL, TIMEOUT),
+            store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL),
+            store.openDeleteRange(DELETE_ALL, TIMEOUT, ReplyReader.LOCAL),
             store.deleteRange(DELETE_ALL, TIMEOUT),
-            store.openTxn(txn, TIMEOUT),
+            store.openTxn(txn, TIMEOUT, ReplyReader.LOCAL),
             store.txn(txn, TIMEOUT))) {
       assertEquals(ErrorCode.REPLY_TOO_LARGE, StoreRig.refusal(passBarriers(call)));
     }
@@ -420,12 +436,14 @@ final class ListPathTest {
     rig.consensus.before(() -> put("late", 2 * VALUE_BYTES));
     assertEquals(
         ErrorCode.REPLY_TOO_LARGE,
-        StoreRig.refusal(passBarriers(store.openDeleteRange(DELETE_ALL, TIMEOUT))));
+        StoreRig.refusal(
+            passBarriers(store.openDeleteRange(DELETE_ALL, TIMEOUT, ReplyReader.LOCAL))));
     assertEquals(KEYS + 1, keys());
 
     put("late", 1);
     DeleteRangeResponse response =
-        DeleteRangeResponse.parseFrom(encoding(done(store.openDeleteRange(DELETE_ALL, TIMEOUT))));
+        DeleteRangeResponse.parseFrom(
+            encoding(done(store.openDeleteRange(DELETE_ALL, TIMEOUT, ReplyReader.LOCAL))));
     assertEquals(StoreRig.header(KEYS + 4), response.getHeader());
     assertEquals(KEYS + 1, response.getDeleted());
     assertEquals(KEYS + 1, response.getPrevKvsCount());
@@ -439,7 +457,8 @@ final class ListPathTest {
         TxnRequest.newBuilder()
             .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(DELETE_ALL))
             .build();
-    TxnResponse response = TxnResponse.parseFrom(encoding(done(store.openTxn(txn, TIMEOUT))));
+    TxnResponse response =
+        TxnResponse.parseFrom(encoding(done(store.openTxn(txn, TIMEOUT, ReplyReader.LOCAL))));
     assertEquals(StoreRig.header(KEYS + 2), response.getHeader());
     assertTrue(response.getSucceeded());
     assertEquals(KEYS, response.getResponses(0).getResponseDeleteRange().getPrevKvsCount());
@@ -468,12 +487,12 @@ final class ListPathTest {
   @Test
   void aWriteWhoseCallerLeavesIsNotProposedOrHoldsNothing() {
     fill();
-    var left = store.openDeleteRange(DELETE_ALL, TIMEOUT);
+    var left = store.openDeleteRange(DELETE_ALL, TIMEOUT, ReplyReader.LOCAL);
     left.cancel(false);
     assertTrue(passBarriers(left).isCancelled());
     assertEquals(KEYS, keys());
 
-    var leaving = store.openDeleteRange(DELETE_ALL, TIMEOUT);
+    var leaving = store.openDeleteRange(DELETE_ALL, TIMEOUT, ReplyReader.LOCAL);
     rig.consensus.before(() -> leaving.cancel(false));
     assertTrue(passBarriers(leaving).isCancelled());
     assertEquals(0, keys());
@@ -507,11 +526,12 @@ final class ListPathTest {
   @Test
   void theEndOfTheMemberEndsAllReplies() {
     fill();
-    AtomicBoolean dropped = dropOf(done(store.openRange(ALL, TIMEOUT)));
-    var waiting = store.openRange(ALL, TIMEOUT);
+    AtomicBoolean dropped = dropOf(done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL)));
+    var waiting = store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL);
     replies.close();
     assertTrue(dropped.get());
     assertEquals(ErrorCode.STOPPED, StoreRig.refusal(waiting));
-    assertEquals(ErrorCode.STOPPED, StoreRig.refusal(store.openRange(ALL, TIMEOUT)));
+    assertEquals(
+        ErrorCode.STOPPED, StoreRig.refusal(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL)));
   }
 }

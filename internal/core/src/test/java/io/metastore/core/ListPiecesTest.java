@@ -14,6 +14,7 @@ import io.metastore.core.message.RangeResponse;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.reply.OpenResponse;
+import io.metastore.core.reply.ReplyReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -83,7 +84,8 @@ final class ListPiecesTest {
                 .setMaxModRevision(random.nextInt(4) == 0 ? random.nextInt(KEYS) : 0)
                 .build();
         ByteString.Output sent = ByteString.newOutput();
-        try (OpenResponse<RangeResponse> open = store.openRange(range, TIMEOUT).join()) {
+        try (OpenResponse<RangeResponse> open =
+            store.openRange(range, TIMEOUT, ReplyReader.LOCAL).join()) {
           open.writeTo(sent);
           assertEquals(open.size(), sent.size());
         }

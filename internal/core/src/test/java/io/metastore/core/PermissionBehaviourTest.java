@@ -27,6 +27,7 @@ import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.reply.LargeReplies;
+import io.metastore.core.reply.ReplyReader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -113,11 +114,15 @@ final class PermissionBehaviourTest {
         DeleteRangeRequest.newBuilder().setKey(bytes("b")).setPrevKv(true);
     assertEquals(
         Optional.of(ErrorCode.REPLY_TOO_LARGE),
-        rig.refusal(store.openDeleteRange(delete.setRangeEnd(bytes("c")).build(), TIMEOUT)));
+        rig.refusal(
+            store.openDeleteRange(
+                delete.setRangeEnd(bytes("c")).build(), TIMEOUT, ReplyReader.LOCAL)));
     assertEquals(
         DENIED,
-        rig.refusal(store.openDeleteRange(delete.setRangeEnd(bytes("d")).build(), TIMEOUT)));
-    assertEquals(DENIED, rig.refusal(store.openRange(range("b", "d"), TIMEOUT)));
+        rig.refusal(
+            store.openDeleteRange(
+                delete.setRangeEnd(bytes("d")).build(), TIMEOUT, ReplyReader.LOCAL)));
+    assertEquals(DENIED, rig.refusal(store.openRange(range("b", "d"), TIMEOUT, ReplyReader.LOCAL)));
   }
 
   private Optional<ErrorCode> deleting(String key, String rangeEnd, boolean prevKv) {

@@ -23,6 +23,7 @@ import io.metastore.core.message.Proposal;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.TxnRequest;
+import io.metastore.core.reply.ReplyReader;
 import io.metastore.core.task.ThreadPool;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -101,7 +102,7 @@ final class SlowDiskTest {
   void keysOfAReadOnlyTransactionArePrefetched() throws Exception {
     rig.disk.slowDown(() -> {});
     TxnRequest txn = Ops.txn(Ops.range(get("k1")), Ops.range(get("k2"))).build();
-    var response = rig.store.openTxn(txn, TIMEOUT);
+    var response = rig.store.openTxn(txn, TIMEOUT, ReplyReader.LOCAL);
     assertEquals(0, rig.scans.size());
     response.get().close();
     assertEquals(List.of(), rig.disk.stalls());
@@ -113,7 +114,8 @@ final class SlowDiskTest {
     RangeRequest.Builder all = get("k").setRangeEnd(bytes("l"));
     var whole = rig.store.range(all.build(), TIMEOUT);
     var sorted =
-        rig.store.openRange(all.setSortTarget(RangeRequest.SortTarget.MOD).build(), TIMEOUT);
+        rig.store.openRange(
+            all.setSortTarget(RangeRequest.SortTarget.MOD).build(), TIMEOUT, ReplyReader.LOCAL);
     assertEquals(2, rig.scans.size());
     rig.scan();
     assertEquals(KEYS, whole.get().getCount());

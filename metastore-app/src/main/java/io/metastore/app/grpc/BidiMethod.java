@@ -5,6 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.app.metrics.CallMetrics;
 import io.metastore.app.port.GrpcConnections;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -44,13 +45,14 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite> extends Ser
    * @param allPending number of unanswered requests of all calls of the method
    */
   BidiMethod(
-      ServedMethod method,
+      Methods methods,
+      CallMetrics.Method counters,
       ServerCall<Q, R> call,
       Metadata headers,
       Function<ServedCall<?, ?>, UnaryMethod.Action<Q, R>> actions,
       AtomicInteger allPending) {
     // The unread responses of other streams must not let a lease expire.
-    super(method, call, headers, /* pauses= */ false);
+    super(methods, counters, call, headers, /* pauses= */ false);
     this.allPending = allPending;
     this.action = actions.apply(this);
   }
@@ -63,16 +65,22 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite> extends Ser
   }
 
   @Override
-  public void onMessage(Q message) {
-    Status refusal = method.receive(message);
-    if (refusal != null) {
-      endAfterPending(refusal);
-      return;
-    }
+  void refuse(Status reason) {
+    endAfterPending(reason);
+  }
+
+  @Override
+  void execute(Q message) {
     meter.received(message);
     CallAudit audit = audit(headers, message);
     CompletableFuture<R> result =
-        run(method.admit(deadline), audit == null ? action : audit.observe(action), message);
+        methods
+            .callers()
+            .start(
+                this,
+                methods.callers().admit(this, deadline),
+                audit == null ? action : audit.observe(action),
+                message);
     CompletableFuture<R> response = audit == null ? result : result.whenComplete(audit::ended);
     lock.lock();
     try {
@@ -144,7 +152,7 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite> extends Ser
 
   @Override
   void end(ErrorCode reason) {
-    end(method.streamEnd(reason, headers));
+    end(streamEnd(reason));
   }
 
   @Override

@@ -1,21 +1,28 @@
 package io.metastore.app.grpc;
 
 import io.grpc.Attributes;
+import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.app.account.Account;
 import io.metastore.app.account.Accounts;
 import io.metastore.app.account.CallMeter;
 import io.metastore.app.audit.AuditLog;
 import io.metastore.app.auth.CertificateUser;
 import io.metastore.app.auth.Logins;
+import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.auth.AuthState;
 import io.metastore.core.auth.AuthStore;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.auth.Permissions;
 import io.metastore.core.auth.Tokens;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +94,74 @@ record Callers(
         currency,
         authenticating,
         audit);
+  }
+
+  /**
+   * Waits until a request may be authorised.
+   *
+   * @param deadline that of the client; null for none
+   */
+  CompletableFuture<Void> admit(ServedCall<?, ?> call, @Nullable Deadline deadline) {
+    CompletableFuture<Void> current =
+        currency.await(shortIfLagging(call, timeLeft(call, deadline)));
+    if (current.isDone()) {
+      return current;
+    }
+    // Only a current store shows whether a member without a vote is a learner or a new voter.
+    CompletableFuture<Void> admitted =
+        current.thenRun(
+            () -> {
+              if (call.isRefusedByLearner()) {
+                throw MetastoreException.of(ErrorCode.NOT_SUPPORTED_FOR_LEARNER);
+              }
+            });
+    var unused = admitted.whenComplete((done, failure) -> current.cancel(false));
+    return admitted;
+  }
+
+  /**
+   * Identifies the client that sent a request, and starts the work. Every failure is in the future.
+   *
+   * @param admission result of {@link #admit}
+   */
+  <Q, R> CompletableFuture<R> start(
+      ServedCall<?, ?> call,
+      CompletableFuture<Void> admission,
+      UnaryMethod.Action<Q, R> action,
+      Q request) {
+    if (admission.state() != Future.State.SUCCESS) {
+      return admission.thenCompose(admitted -> start(call, admission, action, request));
+    }
+    try {
+      Duration left = timeLeft(call, call.deadline);
+      boolean range = call.name.equals(KVGrpc.getRangeMethod().getFullMethodName());
+      Duration timeout = range ? shortIfLagging(call, left) : left;
+      CompletableFuture<Identity> known =
+          identify(call.call.getAttributes(), call.headers, call.meter);
+      return known.state() == Future.State.SUCCESS
+          ? action.start(known.resultNow(), request, timeout)
+          : known.thenCompose(caller -> action.start(caller, request, timeout));
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private Duration shortIfLagging(ServedCall<?, ?> call, Duration time) {
+    return currency.lags()
+            && ClientRetries.repeats(call.name)
+            && time.compareTo(ClientRetries.WAIT_MAX) > 0
+        ? ClientRetries.WAIT_MAX
+        : time;
+  }
+
+  /** Returns the time for the response to a request, which the client may have limited. */
+  private static Duration timeLeft(ServedCall<?, ?> call, @Nullable Deadline deadline) {
+    Duration requestTimeout = call.methods.requestTimeout();
+    if (deadline == null) {
+      return requestTimeout;
+    }
+    long left = Math.max(0, deadline.timeRemaining(TimeUnit.NANOSECONDS));
+    return left < requestTimeout.toNanos() ? Duration.ofNanos(left) : requestTimeout;
   }
 
   boolean isUser(String name) {

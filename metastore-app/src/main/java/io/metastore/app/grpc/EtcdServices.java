@@ -208,7 +208,8 @@ public final class EtcdServices implements AutoCloseable {
     AtomicInteger pending = new AtomicInteger();
     methods.addCalls(
         LeaseGrpc.getLeaseKeepAliveMethod(),
-        (served, call, headers) -> new BidiMethod<>(served, call, headers, renew, pending));
+        (all, counters, call, headers) ->
+            new BidiMethod<>(all, counters, call, headers, renew, pending));
   }
 
   private void addCluster() {

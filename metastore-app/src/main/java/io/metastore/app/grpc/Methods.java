@@ -57,7 +57,8 @@ record Methods(
   /** Maker of a method's calls. */
   @FunctionalInterface
   interface CallFactory<Q extends MessageLite, R extends MessageLite> {
-    ServedCall<Q, R> create(ServedMethod method, ServerCall<Q, R> call, Metadata headers);
+    ServedCall<Q, R> create(
+        Methods methods, CallMetrics.Method counters, ServerCall<Q, R> call, Metadata headers);
   }
 
   /** Returns this table for methods that need no authentication. */
@@ -129,7 +130,8 @@ record Methods(
       MethodDescriptor<Q, R> method, ServerStreamMethod.Opener<Q, R> opener, Predicate<R> last) {
     addCalls(
         method,
-        (served, call, headers) -> new ServerStreamMethod<>(served, call, headers, opener, last));
+        (all, counters, call, headers) ->
+            new ServerStreamMethod<>(all, counters, call, headers, opener, last));
   }
 
   private <Q extends MessageLite, R extends Message> void addOpen(
@@ -137,17 +139,17 @@ record Methods(
       Function<ServedCall<?, ?>, UnaryMethod.Action<Q, OpenResponse<R>>> actions) {
     addCalls(
         FramedResponse.writing(method),
-        (served, call, headers) -> new UnaryMethod<>(served, call, headers, actions));
+        (all, counters, call, headers) -> new UnaryMethod<>(all, counters, call, headers, actions));
   }
 
   /** Adds a method of any kind. */
   <Q extends MessageLite, R extends MessageLite> void addCalls(
       MethodDescriptor<Q, R> method, CallFactory<Q, R> calls) {
-    var served = new ServedMethod(method.getFullMethodName(), this, metrics.method(method));
+    CallMetrics.Method counters = metrics.method(method);
     services
         .computeIfAbsent(method.getServiceName(), ServerServiceDefinition::builder)
         .addMethod(
             RequestMarshaller.reading(method),
-            (call, headers) -> calls.create(served, call, headers).start());
+            (call, headers) -> calls.create(this, counters, call, headers).start());
   }
 }

@@ -11,20 +11,24 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.app.account.Account;
 import io.metastore.app.account.CallMeter;
 import io.metastore.app.audit.AuditLog;
+import io.metastore.app.grpc.stub.KVGrpc;
+import io.metastore.app.grpc.stub.MaintenanceGrpc;
+import io.metastore.app.grpc.stub.OverviewGrpc;
 import io.metastore.app.http.Outlet;
 import io.metastore.app.http.UnreadResponses;
+import io.metastore.app.metrics.CallMetrics;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.auth.Identity;
+import io.metastore.core.message.RangeRequest;
 import io.metastore.core.reply.ReplyReader;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of any kind. It owns the call's ticket, and its memory for input and for output.
+ * One call of any kind. It checks and counts the call and its requests, and lets a subclass {@link
+ * #execute} them. It owns the call's ticket, and its memory for input and for output.
  *
  * <p>A call has <em>ended</em> when it has its status, or its client has left. It is
  * <em>released</em> when the transport holds nothing of it any more.
@@ -33,7 +37,19 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class ServedCall<Q extends MessageLite, R extends MessageLite>
     extends ServerCall.Listener<Q> implements OpenStreams.Stream {
-  final ServedMethod method;
+  /** Methods that a learner serves (behaviour 81 of the contract), Range only if serializable. */
+  private static final Set<String> OF_LEARNERS =
+      Set.of(
+          MaintenanceGrpc.getStatusMethod().getFullMethodName(),
+          MaintenanceGrpc.getSnapshotMethod().getFullMethodName(),
+          OverviewGrpc.getCallerMethod().getFullMethodName(),
+          OverviewGrpc.getClusterMethod().getFullMethodName(),
+          OverviewGrpc.getTrafficMethod().getFullMethodName(),
+          KVGrpc.getRangeMethod().getFullMethodName());
+
+  final Methods methods;
+  final CallMetrics.Method counters;
+  final String name;
   final ServerCall<Q, R> call;
   final Metadata headers;
   final @Nullable Deadline deadline = Context.current().getDeadline();
@@ -43,6 +59,8 @@ abstract class ServedCall<Q extends MessageLite, R extends MessageLite>
   final ReentrantLock lock = new ReentrantLock();
   private final @Nullable StreamWindow<Q, R> window;
   private final AtomicBoolean closed = new AtomicBoolean(); // never reset
+  private final boolean oneRequest;
+  private @Nullable Q request; // belongs to the listener
   private boolean listed; // belongs to the listener
   private final AtomicBoolean ended = new AtomicBoolean(); // never reset
   private volatile boolean begun; // set under the lock
@@ -50,26 +68,44 @@ abstract class ServedCall<Q extends MessageLite, R extends MessageLite>
   /**
    * Creates the call that is starting on this thread.
    *
+   * @param counters those of the call's method
    * @param pauses true for a stream that waits while unread responses fill their memory
    */
-  ServedCall(ServedMethod method, ServerCall<Q, R> call, Metadata headers, boolean pauses) {
-    Account account = method.callers().account(call, headers);
-    CallResources all = method.resources();
+  ServedCall(
+      Methods methods,
+      CallMetrics.Method counters,
+      ServerCall<Q, R> call,
+      Metadata headers,
+      boolean pauses) {
+    Account account = methods.callers().account(call, headers);
+    CallResources all = methods.resources();
     UnreadResponses unread = pauses ? all.responses() : all.replies();
-    this.method = method;
+    this.methods = methods;
+    this.counters = counters;
+    this.name = call.getMethodDescriptor().getFullMethodName();
+    this.oneRequest = call.getMethodDescriptor().getType().clientSendsOneMessage();
     this.headers = headers;
-    this.meter = new CallMeter(method.callers().accounts(), account, method.name());
+    this.meter = new CallMeter(methods.callers().accounts(), account, name);
     // Not through the store: the status must precede the reset that discards the request.
     this.input = all.requests().open(meter.flow(), () -> end(ErrorCode.REQUEST_TOO_MANY_REQUESTS));
     this.output =
-        unread
-        .new Recipient(pauses ? () -> account : meter::account, method.name(), Outlet.of(call));
+        unread.new Recipient(pauses ? () -> account : meter::account, name, Outlet.of(call));
     this.window = pauses ? new StreamWindow<>(call, output, all.exemptions(), this::ready) : null;
     this.call = window == null ? call : window;
   }
 
   /** Asks for the first request of a call that was not refused. */
-  abstract void accept();
+  void accept() {
+    call.request(2); // one more, so that a client that sends two is noticed
+  }
+
+  /** Starts the work on a request; must not block. */
+  abstract void execute(Q message);
+
+  /** Ends the call because one of its requests is invalid. */
+  void refuse(Status reason) {
+    end(reason);
+  }
 
   /** Called on any thread when the client can take more. */
   abstract void ready();
@@ -82,7 +118,7 @@ abstract class ServedCall<Q extends MessageLite, R extends MessageLite>
 
   /** Starts the call, and returns its listener. */
   final ServerCall.Listener<Q> start() {
-    ErrorCode refusal = method.start(headers);
+    ErrorCode refusal = checkHeaders();
     if (refusal == null) {
       accept();
     } else {
@@ -91,15 +127,76 @@ abstract class ServedCall<Q extends MessageLite, R extends MessageLite>
     return this;
   }
 
+  private @Nullable ErrorCode checkHeaders() {
+    String apiVersion = RequestHeaders.apiVersion(headers);
+    counters.started(apiVersion);
+    if (isRefusedByLearner()) {
+      return ErrorCode.NOT_SUPPORTED_FOR_LEARNER;
+    }
+    if (RequestHeaders.INVALID.equals(apiVersion)) {
+      return ErrorCode.INVALID_CLIENT_API_VERSION;
+    }
+    return RequestHeaders.demandsLeader(headers) && !methods.leaderKnown().getAsBoolean()
+        ? ErrorCode.NO_LEADER
+        : null;
+  }
+
+  final boolean isRefusedByLearner() {
+    return methods.learner().getAsBoolean() && !OF_LEARNERS.contains(name);
+  }
+
+  @Override
+  public final void onMessage(Q message) {
+    Status refusal =
+        request == null ? check(message) : Status.INTERNAL.withDescription("Too many requests");
+    ErrorCode full = refusal == null && oneRequest ? input.admit(message) : null;
+    if (full != null) {
+      refusal = Statuses.of(full);
+    }
+    request = refusal == null && oneRequest ? message : null;
+    if (refusal != null) {
+      refuse(refusal);
+    } else if (!oneRequest) {
+      execute(message);
+    }
+  }
+
+  /** Counts a request and checks it. Returns the status to refuse it with, or null. */
+  private @Nullable Status check(Q message) {
+    int size = message.getSerializedSize();
+    counters.received(size);
+    if (RequestMarshaller.isUnreadable(message, size)) {
+      return RequestMarshaller.REFUSAL;
+    }
+    if (message instanceof RangeRequest range
+        && !range.getSerializable()
+        && methods.learner().getAsBoolean()) {
+      return Statuses.of(ErrorCode.NOT_SUPPORTED_FOR_LEARNER);
+    }
+    return methods.resources().requests().checkSize(size);
+  }
+
+  /** Executes the only request of a call. A call with a stream of requests overrides this. */
+  @Override
+  public void onHalfClose() {
+    Q message = request;
+    request = null; // the store may keep the call longer than the message
+    if (message == null) {
+      end(Status.INTERNAL.withDescription("Half-closed without a request"));
+    } else if (!hasEnded()) {
+      execute(message);
+    }
+  }
+
   /** Adds the call to the {@link OpenStreams}. Returns false if it has ended instead. */
   final boolean addToOpenStreams() {
     listed = true;
-    return method.resources().streams().add(this, RequestHeaders.demandsLeader(headers));
+    return methods.resources().streams().add(this, RequestHeaders.demandsLeader(headers));
   }
 
   /** Returns the store with the permissions of a caller, and with this call's ticket. */
   final MetadataStore store(Identity caller) {
-    return method.callers().store().as(caller, meter);
+    return methods.callers().store().as(caller, meter);
   }
 
   /** Returns the client, for a store that holds a list for it. */
@@ -109,31 +206,9 @@ abstract class ServedCall<Q extends MessageLite, R extends MessageLite>
 
   /** Returns the observer of a request; null without an audit log. */
   final @Nullable CallAudit audit(Metadata claims, MessageLite request) {
-    return AuditLog.OFF.equals(method.callers().audit())
+    return AuditLog.OFF.equals(methods.callers().audit())
         ? null
-        : new CallAudit(method.callers(), call, claims, (Message) request);
-  }
-
-  /**
-   * Identifies the client that sent a request, and starts the work. Every failure is in the future.
-   *
-   * @param admission result of {@link ServedMethod#admit}
-   */
-  final <T> CompletableFuture<T> run(
-      CompletableFuture<Void> admission, UnaryMethod.Action<Q, T> action, Q request) {
-    if (admission.state() != Future.State.SUCCESS) {
-      return admission.thenCompose(admitted -> run(admission, action, request));
-    }
-    try {
-      Duration timeout = method.timeout(deadline);
-      CompletableFuture<Identity> known =
-          method.callers().identify(call.getAttributes(), headers, meter);
-      return known.state() == Future.State.SUCCESS
-          ? action.start(known.resultNow(), request, timeout)
-          : known.thenCompose(caller -> action.start(caller, request, timeout));
-    } catch (RuntimeException e) {
-      return CompletableFuture.failedFuture(e);
-    }
+        : new CallAudit(methods.callers(), call, claims, (Message) request);
   }
 
   /** Sends a response, unless the call has ended. */
@@ -147,7 +222,7 @@ abstract class ServedCall<Q extends MessageLite, R extends MessageLite>
         begun = true;
         call.sendHeaders(new Metadata());
       }
-      method.counters().sent(response.getSerializedSize());
+      counters.sent(response.getSerializedSize());
       call.sendMessage(response);
     } finally {
       lock.unlock();
@@ -170,7 +245,7 @@ abstract class ServedCall<Q extends MessageLite, R extends MessageLite>
   /** Ends the call because its work has failed. After the end, a failure is expected. */
   final void fail(@Nullable Throwable failure) {
     if (!hasEnded()) {
-      end(Statuses.of(failure, method.name()));
+      end(Statuses.of(failure, name));
     }
   }
 
@@ -184,12 +259,35 @@ abstract class ServedCall<Q extends MessageLite, R extends MessageLite>
       return;
     }
     ended(status);
-    Status sent = status.isOk() ? status : method.callEnd(status, headers);
+    Status sent = status.isOk() ? status : failedEnd(status);
     boolean left = call.isCancelled();
-    method.counters().handled(left ? Status.Code.CANCELLED : sent.getCode());
+    counters.handled(left ? Status.Code.CANCELLED : sent.getCode());
     if (!left) {
       close(sent);
     }
+  }
+
+  /**
+   * Returns the status that ends a stream. Clients give up a stream at {@code no leader}, so only a
+   * client that demands a leader gets that error, and only from a member that has lost its leader.
+   * A starting member may not have heard it yet.
+   */
+  final Status streamEnd(ErrorCode reason) {
+    boolean resumable = reason == ErrorCode.NO_LEADER && !isNoLeaderFinal();
+    return ClientRetries.status(name, resumable ? ErrorCode.TIMEOUT_WAIT_APPLIED_INDEX : reason);
+  }
+
+  /** Returns the status that ends a failed call. A stream may depend on that of a login. */
+  private Status failedEnd(Status failure) {
+    return ErrorCode.NO_LEADER.text().equals(failure.getDescription()) && isNoLeaderFinal()
+        ? failure
+        : ClientRetries.repeatableIfLogin(name, failure, headers);
+  }
+
+  private boolean isNoLeaderFinal() {
+    return RequestHeaders.demandsLeader(headers)
+        && !methods.callers().currency().lags()
+        && !methods.callers().currency().isStarting();
   }
 
   /** Also closes a call whose client has left, because that frees the framer's last buffer. */
@@ -237,7 +335,7 @@ abstract class ServedCall<Q extends MessageLite, R extends MessageLite>
 
   private void release() {
     if (listed) {
-      method.resources().streams().remove(this);
+      methods.resources().streams().remove(this);
     }
     if (window != null) {
       window.released();

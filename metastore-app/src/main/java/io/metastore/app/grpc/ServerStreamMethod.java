@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.memory.Reservation;
 import io.metastore.app.grpc.stub.KVGrpc;
+import io.metastore.app.metrics.CallMetrics;
 import io.metastore.core.auth.Identity;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * source's futures send the responses, one at a time.
  */
 final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
-    extends SingleRequestCall<Q, R> {
+    extends ServedCall<Q, R> {
   /** Source of the responses of one call, read one at a time. */
   @FunctionalInterface
   interface Source<R> {
@@ -50,8 +51,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
   private final Predicate<R> last;
   private final Reservation responseMemory = input.message().pool().reservation();
   // Only a list is timed, and finished at a stop. The other calls take long on purpose.
-  private final boolean list =
-      method.name().equals(KVGrpc.getRangeStreamMethod().getFullMethodName());
+  private final boolean list = name.equals(KVGrpc.getRangeStreamMethod().getFullMethodName());
   private volatile @Nullable CallAudit audit; // set once, when the request is complete
   private volatile boolean timed; // set like audit
   // The latest admission or read. It keeps the request until it is done, also after a cancel.
@@ -69,12 +69,18 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
    * @param last true for its last response
    */
   ServerStreamMethod(
-      ServedMethod method,
+      Methods methods,
+      CallMetrics.Method counters,
       ServerCall<Q, R> call,
       Metadata headers,
       Opener<Q, R> opener,
       Predicate<R> last) {
-    super(method, call, headers);
+    super(
+        methods,
+        counters,
+        call,
+        headers,
+        !call.getMethodDescriptor().getType().serverSendsOneMessage());
     this.opener = opener;
     this.last = last;
   }
@@ -101,11 +107,12 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
     }
     audit = audit(headers, message);
     CompletableFuture<Identity> identified =
-        method
-            .admit(deadline)
+        methods
+            .callers()
+            .admit(this, deadline)
             .thenCompose(
                 admitted ->
-                    method.callers().identifyForStream(call.getAttributes(), headers, meter));
+                    methods.callers().identifyForStream(call.getAttributes(), headers, meter));
     work = identified;
     var unused =
         identified

@@ -6,6 +6,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.app.metrics.CallMetrics;
 import io.metastore.app.port.ClientLoop;
 import io.metastore.app.port.WriteQueueFlush;
 import io.metastore.core.auth.Identity;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * piece on a virtual thread. A response stays open until the client has all of it, because it
  * stands for the memory of the unsent bytes too.
  */
-final class UnaryMethod<Q extends MessageLite, R extends Message> extends SingleRequestCall<Q, R> {
+final class UnaryMethod<Q extends MessageLite, R extends Message> extends ServedCall<Q, R> {
   /** Work of a method on one request. */
   @FunctionalInterface
   interface Action<Q, R> {
@@ -74,11 +75,12 @@ final class UnaryMethod<Q extends MessageLite, R extends Message> extends Single
   private volatile boolean freed;
 
   UnaryMethod(
-      ServedMethod method,
+      Methods methods,
+      CallMetrics.Method counters,
       ServerCall<Q, R> call,
       Metadata headers,
       Function<ServedCall<?, ?>, Action<Q, OpenResponse<R>>> actions) {
-    super(method, call, headers);
+    super(methods, counters, call, headers, /* pauses= */ false);
     Supplier<Executor> senders = call.getAttributes().get(ClientLoop.REPLIES);
     this.sender = senders == null ? Runnable::run : senders.get();
     this.action = actions.apply(this);
@@ -94,10 +96,13 @@ final class UnaryMethod<Q extends MessageLite, R extends Message> extends Single
     if (onlyReads) {
       output.allowRepeat();
     }
-    admission = method.admit(deadline);
+    admission = methods.callers().admit(this, deadline);
     CallAudit audit = audit(headers, message);
     CompletableFuture<OpenResponse<R>> result =
-        run(admission, owning(audit == null ? action : audit.observe(action)), message);
+        methods
+            .callers()
+            .start(
+                this, admission, owning(audit == null ? action : audit.observe(action)), message);
     work = (audit == null ? result : result.whenComplete(audit::ended)).whenComplete(this::reply);
   }
 
@@ -137,7 +142,7 @@ final class UnaryMethod<Q extends MessageLite, R extends Message> extends Single
             endAfterWriting(Status.OK);
           });
     } else {
-      method.resources().transfers().fork("transfer", () -> transfer(response));
+      methods.resources().transfers().fork("transfer", () -> transfer(response));
     }
   }
 
@@ -149,7 +154,7 @@ final class UnaryMethod<Q extends MessageLite, R extends Message> extends Single
     try {
       call.sendHeaders(new Metadata());
       writer.write(response, this::awaitClient);
-      method.counters().sent(response.size());
+      counters.sent(response.size());
       endAfterWriting(Status.OK);
     } catch (IOException e) {
       breakOff(response, e.getCause());
@@ -161,8 +166,7 @@ final class UnaryMethod<Q extends MessageLite, R extends Message> extends Single
 
   private void breakOff(OpenResponse<R> response, @Nullable Throwable cause) {
     response.close();
-    Status status =
-        cause == null || hasEnded() ? Status.CANCELLED : Statuses.of(cause, method.name());
+    Status status = cause == null || hasEnded() ? Status.CANCELLED : Statuses.of(cause, name);
     // After either code, etcd's Go client may repeat a write that was executed.
     if (status.getCode() == Status.Code.UNAVAILABLE || status.getCode() == Status.Code.CANCELLED) {
       status =

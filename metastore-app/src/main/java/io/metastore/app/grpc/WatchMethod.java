@@ -7,6 +7,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.account.Account;
 import io.metastore.app.account.TrafficReports;
+import io.metastore.app.metrics.CallMetrics;
 import io.metastore.app.metrics.GoCodes;
 import io.metastore.app.port.GrpcConnections;
 import io.metastore.core.auth.Identity;
@@ -40,14 +41,18 @@ final class WatchMethod extends ServedCall<WatchRequest, WatchResponse>
   // Takes precedence over the reason with which the stream ends.
   private volatile @Nullable Status refusal;
 
-  WatchMethod(ServedMethod method, ServerCall<WatchRequest, WatchResponse> call, Metadata headers) {
-    super(method, call, headers, /* pauses= */ true);
+  WatchMethod(
+      Methods methods,
+      CallMetrics.Method counters,
+      ServerCall<WatchRequest, WatchResponse> call,
+      Metadata headers) {
+    super(methods, counters, call, headers, /* pauses= */ true);
   }
 
   @Override
   void accept() {
-    stream = method.callers().store().watch(this);
-    method.callers().accounts().watching().add(this);
+    stream = methods.callers().store().watch(this);
+    methods.callers().accounts().watching().add(this);
     if (addToOpenStreams()) {
       call.request(1);
     }
@@ -58,14 +63,17 @@ final class WatchMethod extends ServedCall<WatchRequest, WatchResponse>
   }
 
   @Override
-  public void onMessage(WatchRequest message) {
-    Status invalid = method.receive(message);
-    if (invalid != null) {
-      refusal = invalid;
-      // The stream ends the call, after the response that is being sent.
-      stream().end(ErrorCode.REQUEST_TOO_LARGE);
-      return;
-    }
+  void refuse(Status reason) {
+    refusal = reason;
+    // The stream ends the call, after the response that is being sent.
+    stream().end(ErrorCode.REQUEST_TOO_LARGE);
+  }
+
+  @Override
+  public void onHalfClose() {}
+
+  @Override
+  void execute(WatchRequest message) {
     meter.received(message);
     if (message.hasProgressRequest()
         && call.getAttributes().get(ServiceCall.CONFIRMS_PROGRESS) != null) {
@@ -78,8 +86,9 @@ final class WatchMethod extends ServedCall<WatchRequest, WatchResponse>
     }
     // The stream requests the next message only after this one has its response.
     var unused =
-        method
-            .admit(null)
+        methods
+            .callers()
+            .admit(this, null)
             .whenComplete(
                 (admitted, failure) -> {
                   if (failure == null) {
@@ -98,7 +107,7 @@ final class WatchMethod extends ServedCall<WatchRequest, WatchResponse>
   /** The barrier waits for the request timeout, so an election ends no watch. */
   private void requestIfCurrent(WatchRequest progress) {
     var unused =
-        method
+        methods
             .callers()
             .auth()
             .currentState()
@@ -119,7 +128,7 @@ final class WatchMethod extends ServedCall<WatchRequest, WatchResponse>
 
   private void create(WatchRequest message) {
     var unused =
-        method
+        methods
             .callers()
             .identifyForStream(call.getAttributes(), headers, meter)
             .whenComplete(
@@ -139,7 +148,7 @@ final class WatchMethod extends ServedCall<WatchRequest, WatchResponse>
       WatchRequest message, @Nullable Identity caller, @Nullable Throwable failure) {
     try {
       if (caller != null) {
-        method.callers().permissions(caller).check(message.getCreateRequest());
+        methods.callers().permissions(caller).check(message.getCreateRequest());
         return "";
       }
     } catch (MetastoreException e) {
@@ -173,7 +182,7 @@ final class WatchMethod extends ServedCall<WatchRequest, WatchResponse>
 
   @Override
   void released() {
-    method.callers().accounts().watching().remove(this);
+    methods.callers().accounts().watching().remove(this);
     if (stream != null) {
       stream.close();
     }
@@ -234,9 +243,7 @@ final class WatchMethod extends ServedCall<WatchRequest, WatchResponse>
   public void end(ErrorCode reason) {
     // A corrupt store may have sent wrong events, so its client must not just resume.
     Status status =
-        hasWritten() && reason == ErrorCode.CORRUPT
-            ? Statuses.of(reason)
-            : method.streamEnd(reason, headers);
+        hasWritten() && reason == ErrorCode.CORRUPT ? Statuses.of(reason) : streamEnd(reason);
     end(Objects.requireNonNullElse(refusal, status));
   }
 }

@@ -55,13 +55,21 @@ final class ServedCallTest {
     private int handOvers;
 
     Stream() {
-      super(methods.served(WatchGrpc.getWatchMethod()), new Transport(), new Metadata(), false);
+      super(
+          methods.table,
+          methods.counters(WatchGrpc.getWatchMethod()),
+          new Transport(),
+          new Metadata(),
+          false);
     }
 
     @Override
     void accept() {
       addToOpenStreams();
     }
+
+    @Override
+    void execute(WatchRequest message) {}
 
     @Override
     void ready() {}

@@ -48,10 +48,10 @@ final class ServerStreamMethodTest {
     }
 
     Stream(Runnable beforeHalfClose) {
-      ServedMethod method = methods.served(getMethodDescriptor());
       listener =
           new ServerStreamMethod<SnapshotRequest, SnapshotResponse>(
-                  method,
+                  methods.table,
+                  methods.counters(getMethodDescriptor()),
                   this,
                   new Metadata(),
                   (caller, call, request) -> {

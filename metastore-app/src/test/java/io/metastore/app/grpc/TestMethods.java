@@ -18,7 +18,7 @@ final class TestMethods implements AutoCloseable {
   final OpenStreams streams = new OpenStreams(() -> true, Duration.ofMinutes(1));
   final PrometheusRegistry registry = new PrometheusRegistry();
   private final TaskScope transfers = TaskScope.openIndependent("transfers");
-  private final Methods methods;
+  final Methods table;
 
   TestMethods(MemoryPool input, UnreadResponses output) {
     FakeNode node = new FakeNode();
@@ -35,13 +35,13 @@ final class TestMethods implements AutoCloseable {
     var resources =
         new CallResources(requests, output, output, new Semaphore(0), streams, transfers);
     var metrics = new CallMetrics(registry);
-    methods =
+    table =
         new Methods(
             callers, () -> false, () -> true, resources, Duration.ofMinutes(1), metrics, Map.of());
   }
 
-  ServedMethod served(MethodDescriptor<?, ?> method) {
-    return new ServedMethod(method.getFullMethodName(), methods, methods.metrics().method(method));
+  CallMetrics.Method counters(MethodDescriptor<?, ?> method) {
+    return table.metrics().method(method);
   }
 
   @Override

@@ -166,7 +166,8 @@ class UnreadResponsesTest {
     var call = (ServerCall<MessageLite, SnapshotResponse>) (ServerCall<?, ?>) stream;
     var listener =
         new UnaryMethod<>(
-                all.served(call.getMethodDescriptor()),
+                all.table,
+                all.counters(call.getMethodDescriptor()),
                 call,
                 new Metadata(),
                 own -> (caller, message, timeout) -> reply)
@@ -197,7 +198,8 @@ class UnreadResponsesTest {
       Stream stream = new Stream();
       var listener =
           new ServerStreamMethod<SnapshotRequest, SnapshotResponse>(
-                  all.served(stream.getMethodDescriptor()),
+                  all.table,
+                  all.counters(stream.getMethodDescriptor()),
                   stream,
                   new Metadata(),
                   (caller, call, request) -> room -> CompletableFuture.completedFuture(LARGE),

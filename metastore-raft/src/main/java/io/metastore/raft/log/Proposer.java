@@ -1,10 +1,7 @@
 package io.metastore.raft.log;
 
 import io.metastore.api.error.ErrorCode;
-import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
-import io.metastore.api.error.UnavailableException;
-import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.core.apply.EntryCodec;
 import io.metastore.core.apply.LocalProposals;
 import io.metastore.core.consensus.Backlog;
@@ -15,43 +12,35 @@ import io.metastore.core.fair.Flow;
 import io.metastore.core.fair.Ticket;
 import io.metastore.core.lease.DecisionReview;
 import io.metastore.core.message.Proposal;
+import io.metastore.core.task.Burst;
 import io.metastore.core.task.Failures;
 import io.metastore.core.task.ScopeTimer;
-import io.metastore.core.task.Signals;
 import io.metastore.core.task.TaskScope;
-import io.metastore.core.task.Ticks;
+import io.metastore.raft.log.ProposalOutcomes.Batch;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proposals of this member, from their callers to their outcomes. Any thread puts them into the
- * queue of the {@link ProposeStage}. The proposer makes one log entry of each batch, and does not
- * wait for the log's answer.
+ * The propose stage. Any thread queues proposals here. The stage makes one log entry of those that
+ * wait, and hands it to the leader: to its own {@link LeaderAppends}, or to another member. It does
+ * not wait for the answer, which comes through {@link ProposalOutcomes}.
  *
- * <p>The apply loop reports the outcome of a proposal, through {@link LocalProposals}, so that a
- * caller with an answer can read its own write. The log reports failures only.
+ * <p>A follower only forwards its entry, which never blocks. So an event loop of a follower does
+ * that itself at the end of its {@link Burst}, and the stage sleeps on.
  *
  * <p>Thread-safe. {@link #close()} rejects new proposals, waits for the queued ones for a limited
  * time and fails the rest. After it every outcome is complete.
  */
-public final class Proposer implements Consensus.Log, LocalProposals {
+public final class Proposer implements Consensus.Log {
   private static final Logger LOG = LoggerFactory.getLogger(Proposer.class);
 
-  private static final Duration SWEEP_INTERVAL = Duration.ofMillis(100);
-  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
   private static final Duration QUORUM_CHECK_INTERVAL = Duration.ofMillis(20);
 
@@ -62,82 +51,67 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   private static final Flow CHECKPOINTS = new Flow("checkpoints", "");
 
   /**
-   * Proposals of one log entry.
+   * Limits of the queues and of the waits. A single element may exceed a size.
    *
-   * @param answered completes when the log has answered the submission
-   * @param committedNanos time at which this member began to apply the entry; null before that
+   * @param proposals number of this member's waiting proposals, at least 1
+   * @param proposalBytes size of these proposals
+   * @param entryBytes size of the entries of all members that wait for this one as the leader
+   * @param drainMax longest time that {@link Proposer#close()} waits for queued proposals
+   * @param leaderMissedMax longest time between the loss of a leader and the next election
    */
-  private record Batch(
-      List<PendingProposal> proposals,
-      CompletableFuture<Void> answered,
-      long submittedNanos,
-      AtomicReference<@Nullable Long> committedNanos) {
-    Batch(List<PendingProposal> proposals, CompletableFuture<Void> answered) {
-      this(proposals, answered, System.nanoTime(), new AtomicReference<>());
-    }
-
-    /** Tells the caller of a proposal where its time went, just before its outcome. */
-    void account(PendingProposal pending, long nowNanos) {
-      long committed = Objects.requireNonNullElse(committedNanos.get(), nowNanos);
-      pending.ticket().replicated(committed - submittedNanos, nowNanos - committed);
-    }
-
-    /** Returns true if a caller still waits. */
-    boolean isWanted() {
-      return proposals().stream().anyMatch(p -> !p.outcome().isDone());
-    }
-  }
+  public record Limits(
+      int proposals,
+      long proposalBytes,
+      long entryBytes,
+      Duration drainMax,
+      Duration leaderMissedMax) {}
 
   private final RaftLog log;
+  private final Limits limits;
   private final long origin;
-  private final NodeMetrics metrics;
-  private final Duration drainMax;
-  private final Duration leaderMissedMax;
-  private final ProposeStage stage;
   private final ScopeTimer timer;
+  private final NodeMetrics metrics;
+  private final Wakeup wakeup = new Wakeup(this::isDue);
+  // One object each, because a burst recognises them.
+  private final Runnable check = wakeup::check;
+  private final Runnable endBurst = this::endBurst;
+  private final Consumer<StageQueue.Batch<PendingProposal>> submit = this::submit;
+  private final LeaseOrder leases = new LeaseOrder();
   private final StageQueue<PendingProposal> queue;
-  // By batch number. A batch stays until its proposals are answered or failed.
-  private final Map<Long, Batch> batches = new ConcurrentHashMap<>();
-  private final CountDownLatch closing = new CountDownLatch(1);
-  // Has a permit if something was proposed since the last sweep.
-  private final Semaphore proposed = new Signals();
-
-  // The stage submits one batch at a time.
-  private long lastNumber;
-  // Description for clients of the failure that ends the member.
-  private final AtomicReference<@Nullable String> memberFailure = new AtomicReference<>();
+  private final LeaderAppends appends;
+  private final ProposalOutcomes outcomes;
+  // Held while an entry is made, so that the entries leave in the order of their numbers.
+  private final ReentrantLock sending = new ReentrantLock();
+  private long lastNumber; // guarded by sending
+  private volatile boolean running; // set once, by the stage
+  private volatile @Nullable Throwable burstFailure;
 
   /**
    * Creates a proposer without starting it.
    *
    * @param origin number of this run of the member, not 0
-   * @param drainMax longest time that {@link #close()} waits for queued proposals
-   * @param leaderMissedMax longest time between the loss of a leader and the next election
+   * @param clockMicros gives each position of the log its time, in microseconds since 1970
    */
   public Proposer(
       RaftLog log,
-      ProposeStage stage,
+      Limits limits,
       long origin,
-      Duration drainMax,
-      Duration leaderMissedMax,
+      ScopeTimer timer,
+      LongSupplier clockMicros,
       NodeMetrics metrics) {
     this.log = log;
+    this.limits = limits;
     this.origin = origin;
-    this.leaderMissedMax = leaderMissedMax;
-    this.stage = stage;
-    this.timer = stage.timer();
-    this.queue = stage.proposals();
-    this.drainMax = drainMax;
+    this.timer = timer;
     this.metrics = metrics;
-  }
-
-  /**
-   * Returns the task that fails proposals after their deadlines. Call this before {@link #run}, so
-   * that the task notices every election after the first entry.
-   */
-  public TaskScope.Task sweeper() {
-    TimeoutCodes timeoutCodes = new TimeoutCodes(log, leaderMissedMax);
-    return () -> sweepLoop(timeoutCodes);
+    queue =
+        new StageQueue<>(
+            limits.proposals(),
+            pending -> pending.proposal().getSerializedSize(),
+            limits.proposalBytes(),
+            () -> Burst.atEnd(Burst.isRunning() ? endBurst : check));
+    appends = new LeaderAppends(log, limits.entryBytes(), leases, timer, clockMicros, check);
+    outcomes = new ProposalOutcomes(origin, queue, metrics);
   }
 
   @Override
@@ -150,45 +124,68 @@ public final class Proposer implements Consensus.Log, LocalProposals {
     PendingProposal pending = PendingProposal.of(proposal, timeout, ticket, System.nanoTime());
     Flow flow = proposal.hasLeaseCheckpoint() ? CHECKPOINTS : ticket.flow();
     switch (queue.offer(pending, flow, pending.isForLeases())) {
-      case ACCEPTED -> {
-        if (proposed.availablePermits() == 0) {
-          proposed.release();
-        }
-      }
-      case FULL -> fail(pending, ErrorCode.REQUEST_TOO_MANY_REQUESTS);
-      case CLOSED -> fail(pending, ErrorCode.STOPPED);
+      case ACCEPTED -> outcomes.queued();
+      case FULL -> outcomes.fail(pending, ErrorCode.REQUEST_TOO_MANY_REQUESTS);
+      case CLOSED -> outcomes.fail(pending, ErrorCode.STOPPED);
     }
     return pending.outcome();
   }
 
-  /** Sets the review of this member's decisions about leases. Call this before it makes any. */
-  public void reviewWith(DecisionReview review) {
-    stage.leases().reviewWith(review::safePart);
-  }
-
-  /** Returns the number of proposals without an outcome, queued ones included. */
-  public long pendingCount() {
-    return queue.waiting().size()
-        + batches.values().stream().mapToLong(batch -> batch.proposals().size()).sum();
-  }
-
-  /** Returns the size of the proposals that wait for the log. */
-  public Backlog backlog() {
-    return queue.backlog("proposals");
-  }
-
-  /** Runs the {@link ProposeStage} until interrupted. */
+  /** Runs the stage until interrupted. After a close, a leader still appends others' entries. */
   public void run() throws InterruptedException {
+    running = true;
     try {
-      stage.run(taken -> submit(new Batch(taken.elements(), taken.answered())), log);
+      while (true) {
+        wakeup.await();
+        submitWaiting();
+        appends.appendWaiting();
+      }
     } catch (InterruptedException e) {
       // The apply loop has ended, too, so nothing answers the entries in the log.
-      closing.countDown();
+      outcomes.close();
       throw e;
     }
   }
 
-  private void submit(Batch batch) {
+  /** The stage runs when a queue has a batch, unless this member is a busy leader. */
+  private boolean isDue() {
+    boolean busy = appends.isBusy();
+    // A full batch gains nothing by waiting.
+    boolean full = appends.hasFullBatch() || queue.hasFullBatch();
+    return ((queue.isReady() || appends.isReady()) && !busy) || full || burstFailure != null;
+  }
+
+  private void submitWaiting() {
+    if (burstFailure instanceof RuntimeException exception) {
+      throw exception;
+    }
+    if (burstFailure instanceof Error error) {
+      throw error;
+    }
+    sending.lock();
+    try {
+      queue.pollBatch().ifPresent(submit);
+    } finally {
+      sending.unlock();
+    }
+  }
+
+  /** Ends a burst that has brought proposals. A follower sends them; all else is the stage's. */
+  private void endBurst() {
+    if (running && !log.leads() && sending.tryLock()) {
+      try {
+        queue.pollBatch().ifPresent(submit);
+      } catch (RuntimeException | Error e) {
+        burstFailure = e; // it must end the member, and not the caller's thread
+      } finally {
+        sending.unlock();
+      }
+    }
+    wakeup.check();
+  }
+
+  private void submit(StageQueue.Batch<PendingProposal> taken) {
+    Batch batch = new Batch(taken.elements(), taken.answered());
     long now = batch.submittedNanos();
     for (PendingProposal pending : batch.proposals()) {
       pending.ticket().waited(now - pending.proposedNanos());
@@ -199,7 +196,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
                 new RefusedException(ErrorCode.CANCELED, ErrorCode.CANCELED.text()));
       }
     }
-    stage.leases().submit(batch.proposals(), log, () -> submitReviewed(batch));
+    leases.submit(batch.proposals(), log, () -> submitReviewed(batch));
   }
 
   private void submitReviewed(Batch batch) {
@@ -209,10 +206,10 @@ public final class Proposer implements Consensus.Log, LocalProposals {
       return;
     }
     EntryCodec.Header header = new EntryCodec.Header(origin, ++lastNumber);
-    List<Proposal> proposals = proposals(batch);
-    batches.put(header.batch(), batch);
-    if (isClosing()) {
-      // close() may have failed the other batches before this one was in the map.
+    List<Proposal> proposals = batch.commands();
+    outcomes.expect(header, batch);
+    if (outcomes.isClosing()) {
+      // close() may have failed the other batches before this one was expected.
       giveUp(header, batch, ErrorCode.STOPPED);
       return;
     }
@@ -224,7 +221,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
     CompletableFuture<Void> leaderChange = log.leaderChange();
     CompletableFuture<Void> submitted;
     try {
-      submitted = log.submit(entry);
+      submitted = log.leads() ? appends.add(entry) : log.forward(entry);
     } catch (RuntimeException e) {
       // A retry runs on a thread that would drop the exception, and the loop would wait for ever.
       LOG.warn("log entry not submitted, its callers get a timeout", e);
@@ -236,7 +233,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
               if (failure == null) {
                 batch.answered().complete(null);
               } else if (Failures.cause(failure) instanceof RaftLog.RetryableException
-                  && isWanted(header)) {
+                  && outcomes.isWanted(header)) {
                 retry(header, batch, entry, leaderChange);
               } else {
                 giveUp(header, batch, ErrorCode.TIMEOUT);
@@ -255,8 +252,8 @@ public final class Proposer implements Consensus.Log, LocalProposals {
         CompletableFuture.anyOf(timer.delay(RETRY_INTERVAL), leaderChange)
             .whenComplete(
                 (paused, stopped) -> {
-                  if (stopped == null && isWanted(header)) {
-                    stage.leases().resubmit(batch.proposals(), log, again, giveUp);
+                  if (stopped == null && outcomes.isWanted(header)) {
+                    leases.resubmit(batch.proposals(), log, again, giveUp);
                   } else {
                     giveUp.run();
                   }
@@ -264,100 +261,42 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   }
 
   private void giveUp(EntryCodec.Header header, Batch batch, ErrorCode code) {
-    failBatch(header.batch(), code);
+    outcomes.failBatch(header.batch(), code);
     batch.answered().complete(null);
   }
 
-  private boolean isClosing() {
-    return closing.getCount() == 0;
+  /**
+   * Returns the task that fails proposals after their deadlines. Call this before {@link #run}, so
+   * that the task notices every election after the first entry.
+   */
+  public TaskScope.Task sweeper() {
+    TimeoutCodes timeoutCodes = new TimeoutCodes(log, limits.leaderMissedMax());
+    return () -> outcomes.sweepLoop(timeoutCodes);
   }
 
-  /** Returns true if an entry should be submitted again: a caller still waits for it. */
-  private boolean isWanted(EntryCodec.Header header) {
-    Batch batch = batches.get(header.batch());
-    return !isClosing() && batch != null && batch.isWanted();
+  /** Sets the review of this member's decisions about leases. Call this before it makes any. */
+  public void reviewWith(DecisionReview review) {
+    leases.reviewWith(review::safePart);
   }
 
-  private void failBatch(long number, ErrorCode code) {
-    Batch batch = batches.remove(number);
-    if (batch != null) {
-      batch.proposals().forEach(pending -> fail(pending, code));
-    }
+  /** Returns the queue for the entries of all members, while this one leads. */
+  public LeaderAppends appends() {
+    return appends;
   }
 
-  private void fail(PendingProposal pending, ErrorCode code) {
-    if (pending.outcome().completeExceptionally(failure(code))) {
-      metrics.proposalFailed();
-    }
+  /** Returns the receiver of the store's replies. */
+  public LocalProposals outcomes() {
+    return outcomes;
   }
 
-  private MetastoreException failure(ErrorCode code) {
-    String reason = memberFailure.get();
-    if (reason == null) {
-      return MetastoreException.of(code);
-    }
-    String text = ErrorCode.STOPPED.text() + ": " + reason;
-    return code == ErrorCode.STOPPED
-        ? new UnavailableException(ErrorCode.STOPPED, text)
-        : new UnknownOutcomeException(ErrorCode.STOPPED, text);
+  /** Returns the number of proposals without an outcome, queued ones included. */
+  public long pendingCount() {
+    return outcomes.pendingCount();
   }
 
-  /** Fails proposals after their deadline. Those in the log may still be applied. */
-  private void sweepLoop(TimeoutCodes timeoutCodes) throws InterruptedException {
-    while (!closing.await(Ticks.untilNext(SWEEP_INTERVAL), TimeUnit.NANOSECONDS)) {
-      long now = System.nanoTime();
-      timeoutCodes.observe();
-      List<PendingProposal> expired = new ArrayList<>();
-      queue.waiting().forEach(pending -> addIfExpired(pending, now, expired));
-      for (Batch batch : batches.values()) {
-        int before = expired.size();
-        batch.proposals().forEach(pending -> addIfExpired(pending, now, expired));
-        expired.subList(before, expired.size()).forEach(pending -> batch.account(pending, now));
-      }
-      expired.forEach(pending -> fail(pending, timeoutCodes.codeOf(pending)));
-      // An entry that came with a snapshot is never applied here, so replied() does not remove it.
-      batches.values().removeIf(batch -> batch.answered().isDone() && !batch.isWanted());
-      if (proposed.drainPermits() == 0 && pendingCount() == 0) {
-        // An idle member still observes its leader, but less often.
-        boolean unused = proposed.tryAcquire(Ticks.untilNext(IDLE_INTERVAL), TimeUnit.NANOSECONDS);
-      }
-    }
-  }
-
-  private static void addIfExpired(
-      PendingProposal pending, long nowNanos, List<PendingProposal> expired) {
-    if (pending.isExpired(nowNanos) && !pending.outcome().isDone()) {
-      expired.add(pending);
-    }
-  }
-
-  @Override
-  public Optional<List<Proposal>> find(EntryCodec.Header entry) {
-    if (entry.origin() != origin) {
-      return Optional.empty();
-    }
-    Batch batch = batches.get(entry.batch());
-    if (batch == null) {
-      return Optional.empty();
-    }
-    batch.committedNanos().compareAndSet(null, System.nanoTime());
-    return Optional.of(proposals(batch));
-  }
-
-  private static List<Proposal> proposals(Batch batch) {
-    List<Proposal> proposals = new ArrayList<>(batch.proposals().size());
-    batch.proposals().forEach(pending -> proposals.add(pending.proposal()));
-    return proposals;
-  }
-
-  @Override
-  public void replied(EntryCodec.Header entry, List<Reply> replies) {
-    Batch batch = batches.remove(entry.batch());
-    if (batch != null) {
-      long now = System.nanoTime();
-      batch.proposals().forEach(pending -> batch.account(pending, now));
-      PendingProposal.answer(batch.proposals(), replies);
-    }
+  /** Returns the size of the proposals that wait for the log. */
+  public Backlog backlog() {
+    return queue.backlog("proposals");
   }
 
   /**
@@ -368,14 +307,14 @@ public final class Proposer implements Consensus.Log, LocalProposals {
    * @throws InterruptedException if interrupted while waiting; the rest then stays open
    */
   public void close() throws InterruptedException {
-    if (memberFailure.get() != null) {
+    if (outcomes.hasMemberFailed()) {
       return;
     }
     queue.close();
-    boolean quiet = awaitAnswered(System.nanoTime() + drainMax.toNanos());
-    closing.countDown();
-    if (!quiet || !batches.isEmpty() || !queue.waiting().isEmpty()) {
-      failRest();
+    boolean quiet = awaitAnswered(System.nanoTime() + limits.drainMax().toNanos());
+    outcomes.close();
+    if (!quiet || outcomes.pendingCount() > 0) {
+      outcomes.failRest();
     }
   }
 
@@ -388,7 +327,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   private boolean awaitAnswered(long deadlineNanos) throws InterruptedException {
     long now = System.nanoTime();
     long quorumDeadline = now + NO_QUORUM_MAX.toNanos();
-    while (!isClosing() && now - deadlineNanos < 0 && now - quorumDeadline < 0) {
+    while (!outcomes.isClosing() && now - deadlineNanos < 0 && now - quorumDeadline < 0) {
       long wait = Math.min(QUORUM_CHECK_INTERVAL.toNanos(), deadlineNanos - now);
       if (queue.awaitAnswered(wait)) {
         return true;
@@ -409,13 +348,8 @@ public final class Proposer implements Consensus.Log, LocalProposals {
    *     failures are usually its consequences
    */
   public void abandon(String reason) {
-    memberFailure.compareAndSet(null, reason);
-    closing.countDown();
-    failRest();
-  }
-
-  private void failRest() {
-    queue.closeAndDrain().forEach(pending -> fail(pending, ErrorCode.STOPPED));
-    batches.keySet().forEach(number -> failBatch(number, ErrorCode.TIMEOUT));
+    outcomes.memberFailed(reason);
+    outcomes.close();
+    outcomes.failRest();
   }
 }

@@ -9,15 +9,18 @@ import org.jspecify.annotations.Nullable;
  * Ratis. Thread-safe; only {@link #append} blocks.
  */
 public interface RaftLog {
+  /** Returns true while this member is the leader. */
+  boolean leads();
+
   /**
-   * Sends an entry to the leader. An entry that is submitted again may be in the log twice; it is
-   * applied once.
+   * Sends an entry to the leader, which is another member. An entry that is sent again may be in
+   * the log twice; it is applied once.
    *
    * @return completes when the entry is applied by the leader. Fails with {@link
-   *     RetryableException} if it should be submitted again; any other failure leaves the outcome
+   *     RetryableException} if it should be sent again; any other failure leaves the outcome
    *     unknown
    */
-  CompletableFuture<Void> submit(byte[] entry);
+  CompletableFuture<Void> forward(byte[] entry);
 
   /**
    * Appends a group of entries to this member's log, as one position. Only the propose stage calls

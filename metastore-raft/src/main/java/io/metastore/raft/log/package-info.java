@@ -4,9 +4,9 @@
  * and the log calls the node through {@link io.metastore.raft.log.LogListener}.
  *
  * <pre>
- *   propose ─▶ ProposeStage ─▶ Proposer: one entry of all waiting ─▶ RaftLog.submit
- *                                                                           │
- *   caller  ◀─ apply thread, when readers see it ◀──────────────────────────┘
+ *   propose ─▶ Proposer ─▶ RaftLog.forward, on a follower ─▶ LeaderAppends ─▶ RaftLog.append
+ *                                                                                   │
+ *   caller  ◀─ ProposalOutcomes ◀─ apply thread, when readers see the change ◀──────┘
  * </pre>
  *
  * <p>One task makes the entries and, on the leader, appends them. Another fails proposals whose

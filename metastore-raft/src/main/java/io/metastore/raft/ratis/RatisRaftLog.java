@@ -4,7 +4,6 @@ import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.LastEntry;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.raft.log.Followers;
-import io.metastore.raft.log.ProposeStage;
 import io.metastore.raft.log.RaftLog;
 import io.metastore.raft.log.RaftLog.Appended;
 import io.metastore.raft.log.RaftLog.RetryableException;
@@ -14,17 +13,26 @@ import io.metastore.raft.ratis.peer.LastEntries;
 import io.metastore.raft.ratis.peer.RatisIds;
 import io.metastore.raft.ratis.read.Confirmation;
 import io.metastore.raft.ratis.rpc.UnwrittenLeader;
+import io.metastore.raft.transport.Frame;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.impl.FollowerLog;
+import org.apache.ratis.server.impl.LeaderLog;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,40 +41,36 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe.
  */
-public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
+public final class RatisRaftLog implements RaftLog {
   private static final Logger LOG = LoggerFactory.getLogger(RatisRaftLog.class);
+
+  /** Largest group that a frame can bring to the followers, with room for its request. */
+  private static final int GROUP_BYTES_MAX = Frame.BODY_BYTES_MAX - (64 << 10);
 
   private final RatisServer ratis;
   private final LeaderLinks links;
   private final ScopeTimer timer;
-  private final LeaderAppends appends;
-  private final ProposeStage stage;
   private final Connections connections;
   private final Duration electionTimeout;
   private final PublishedState state;
+  // Members that apply entries in Ratis' own way need a client and a call that no other entry has.
+  private final ByteString client = ClientId.randomId().toByteString();
+  private final AtomicLong calls = new AtomicLong();
 
   /**
    * Creates the log of a member. It works when the server runs.
    *
    * @param timeout timeout of requests to the leader
    * @param electionTimeout silence after which a member counts as lost
-   * @param stage gets the entries that this member submits to itself as the leader
    */
   public RatisRaftLog(
-      RatisServer ratis,
-      ScopeTimer timer,
-      Duration timeout,
-      Duration electionTimeout,
-      ProposeStage stage) {
+      RatisServer ratis, ScopeTimer timer, Duration timeout, Duration electionTimeout) {
     this.ratis = ratis;
     this.electionTimeout = electionTimeout;
     this.connections = new Connections(System.nanoTime(), electionTimeout.toMillis());
     this.timer = timer;
-    this.stage = stage;
     this.state = new PublishedState(ratis::division, timer);
-    this.appends = new LeaderAppends(ratis, state);
     this.links = new LeaderLinks(ratis, state, timeout);
-    onChange(stage::leadershipChanged);
   }
 
   /** Adds a listener for changes of term, leader, role and configuration. It must not block. */
@@ -74,14 +78,21 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
     state.onChange(listener);
   }
 
+  /** Called when the term, the leader, the role or the configuration may have changed. */
+  public void stateChanged() {
+    State unused = state.get();
+  }
+
   @Override
-  public CompletableFuture<Void> submit(byte[] entry) {
+  public boolean leads() {
+    return ratis.leads() && ratis.peerId().equals(info().getLeaderId());
+  }
+
+  @Override
+  public CompletableFuture<Void> forward(byte[] entry) {
     RaftPeerId leader = state.get().leader();
-    if (leader == null) {
+    if (leader == null || leader.equals(ratis.peerId())) {
       return noLeader();
-    }
-    if (leader.equals(ratis.peerId())) {
-      return stage.append(entry);
     }
     // If this fails, the entry may be in the log all the same. A repeated one is applied once.
     return links.propose(leader, entry).thenAccept(appended -> {});
@@ -92,21 +103,55 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
   public Appended append(byte[] group) {
     State now = state.get();
     if (now.ready() || !now.leads()) {
-      return appends.append(group);
+      return appendNow(group);
     }
     return Appended.of(
         CompletableFuture.anyOf(now.replaced(), timer.delay(electionTimeout))
-            .handle((ready, stopped) -> appends.append(group)));
+            .handle((ready, stopped) -> appendNow(group)));
   }
 
-  @Override
-  public void applying(boolean applies) {
-    stage.storeApplies(applies);
+  private Appended appendNow(byte[] group) {
+    if (group.length > GROUP_BYTES_MAX) {
+      return Appended.refused(
+          new IOException("an entry of " + group.length + " bytes is too large"));
+    }
+    try {
+      LeaderLog.Position position =
+          LeaderLog.append(
+              ratis.division(),
+              StateMachineLogEntryProto.newBuilder()
+                  .setClientId(client)
+                  .setCallId(calls.incrementAndGet())
+                  .setLogData(UnsafeByteOperations.unsafeWrap(group))
+                  .build());
+      return position == null
+          ? Appended.refused(notLeading())
+          : new Appended(position.written(), appliedInItsTerm(position));
+    } catch (RuntimeException e) {
+      return Appended.refused(new RetryableException("the log is not open", e));
+    }
   }
 
-  @Override
-  public void stateChanged() {
-    State unused = state.get();
+  private CompletableFuture<Void> appliedInItsTerm(LeaderLog.Position position) {
+    CompletableFuture<Void> outcome = new CompletableFuture<>();
+    Predicate<State> leads = now -> now.leads() && now.term() == position.term();
+    var unused =
+        applied(position.index())
+            .whenComplete(
+                (done, failure) -> {
+                  // In a later term, another entry may have taken the position.
+                  if (failure == null && leads.test(state.get())) {
+                    outcome.complete(null);
+                  } else {
+                    outcome.completeExceptionally(notLeading());
+                  }
+                });
+    state.failUnless(leads, outcome);
+    return outcome;
+  }
+
+  private static RetryableException notLeading() {
+    return new RetryableException("this member does not lead, or is not ready to", null);
   }
 
   @Override

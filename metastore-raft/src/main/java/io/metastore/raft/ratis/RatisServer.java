@@ -154,7 +154,7 @@ public final class RatisServer implements AutoCloseable {
                         proposals,
                         new UnappliedEntries(UnappliedEntries.BYTES_MAX, this::awaitRoom),
                         listener::answer,
-                        stateMachine.observer()::stateChanged)))
+                        stateMachine.observer().stateChanged())))
             .setOption(RaftStorage.StartupOption.RECOVER)
             .setStateMachineRegistry(group -> stateMachine)
             .setThreadGroup(threads)

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -48,14 +49,13 @@ import org.jspecify.annotations.Nullable;
  * for the store when a batch is full, and before every entry that is no command.
  */
 public final class RatisStateMachine extends BaseStateMachine {
-  /** Receiver of the events by which the write path goes on. Its methods do not block. */
-  public interface Observer {
-    /** Called when the term, the leader, the role or the configuration may have changed. */
-    void stateChanged();
-
-    /** Called when the store begins to apply commits, and when it has applied all of them. */
-    void applying(boolean applies);
-  }
+  /**
+   * Receivers of the events by which the write path goes on. They do not block.
+   *
+   * @param stateChanged called when term, leader, role or configuration may have changed
+   * @param applying gets true when the store begins to apply commits, and false when it has all
+   */
+  public record Observer(Runnable stateChanged, Consumer<Boolean> applying) {}
 
   private final ApplyLoop applyLoop;
   private final Supplier<StoreState> flushed;
@@ -199,7 +199,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     private void setApplying(boolean now) {
       if (applying != now) {
         applying = now;
-        observer.applying(now);
+        observer.applying().accept(now);
       }
     }
   }
@@ -293,23 +293,23 @@ public final class RatisStateMachine extends BaseStateMachine {
     // A new leader serves after this call, and its store must then have the earlier terms.
     boolean unused = awaitStore();
     listener.configurationWritten(index);
-    observer.stateChanged();
+    observer.stateChanged().run();
   }
 
   @Override
   public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
-    observer.stateChanged();
+    observer.stateChanged().run();
     listener.leaderChanged(RatisIds.member(leader));
   }
 
   @Override
   public void notifyLeaderReady() {
-    observer.stateChanged();
+    observer.stateChanged().run();
   }
 
   @Override
   public void notifyNotLeader(Collection<TransactionContext> pendingEntries) {
-    observer.stateChanged();
+    observer.stateChanged().run();
   }
 
   @Override

@@ -3,11 +3,14 @@ package io.metastore.raft.log;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.core.apply.EntryCodec;
+import io.metastore.core.apply.EntryGroup;
 import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.Nodes;
 import io.metastore.raft.TestTimer;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
@@ -34,8 +37,8 @@ public final class FakeRaftLog implements RaftLog {
   private final BlockingQueue<Submission> submissions = new LinkedBlockingQueue<>();
   private final BlockingQueue<CompletableFuture<Void>> rounds = new LinkedBlockingQueue<>();
   volatile Consumer<CompletableFuture<Void>> onRound = rounds::add;
-  volatile boolean leads = true;
-  volatile Function<byte[], Appended> appends = group -> Appended.refused(retryable());
+  volatile boolean leads;
+  volatile Function<byte[], Appended> appends = this::submitOwn;
   volatile long leader = 2;
   volatile @Nullable Thread submitter;
   volatile CompletableFuture<Void> leaderChange = new CompletableFuture<>();
@@ -65,10 +68,23 @@ public final class FakeRaftLog implements RaftLog {
     return appends.apply(group);
   }
 
-  /** Returns a stage for this log, with room for a number of proposals. */
-  public ProposeStage stage(int queueMax) {
-    var limits = new ProposeStage.Limits(queueMax, Long.MAX_VALUE, Long.MAX_VALUE);
-    return new ProposeStage(limits, () -> leads, TestTimer.SHARED, () -> 0);
+  /** Returns a proposer for this log, with room for a number of proposals. */
+  public Proposer proposer(int queueMax, long origin, Duration drainMax, NodeMetrics metrics) {
+    var limits =
+        new Proposer.Limits(
+            queueMax, Long.MAX_VALUE, Long.MAX_VALUE, drainMax, Duration.ofMinutes(5));
+    return new Proposer(this, limits, origin, TestTimer.SHARED, () -> 0, metrics);
+  }
+
+  @Override
+  public boolean leads() {
+    return leads;
+  }
+
+  /** Takes a leader's group of one entry as a submission, on a disk that is never busy. */
+  private Appended submitOwn(byte[] group) {
+    ByteBuffer entry = EntryGroup.split(ByteBuffer.wrap(group)).getFirst();
+    return new Appended(CompletableFuture.completedFuture(null), submit(entry));
   }
 
   /** Forks the tasks of a proposer. */
@@ -78,13 +94,17 @@ public final class FakeRaftLog implements RaftLog {
   }
 
   @Override
-  public CompletableFuture<Void> submit(byte[] entry) {
+  public CompletableFuture<Void> forward(byte[] entry) {
+    return submit(ByteBuffer.wrap(entry));
+  }
+
+  private CompletableFuture<Void> submit(ByteBuffer entry) {
     submitter = Thread.currentThread();
     Optional<RuntimeException> failure = submitFails.getAndSet(Optional.empty());
     if (failure.isPresent()) {
       throw failure.get();
     }
-    Submission submission = new Submission(ByteBuffer.wrap(entry), new CompletableFuture<>());
+    Submission submission = new Submission(entry, new CompletableFuture<>());
     submissions.add(submission);
     return submission.answer();
   }

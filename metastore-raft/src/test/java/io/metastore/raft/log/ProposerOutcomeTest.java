@@ -45,8 +45,7 @@ final class ProposerOutcomeTest {
   }
 
   private Proposer started(int queueMax, Duration drainMax) {
-    Proposer proposer =
-        new Proposer(log, log.stage(queueMax), 99, drainMax, LONG, NodeMetrics.NONE);
+    Proposer proposer = log.proposer(queueMax, 99, drainMax, NodeMetrics.NONE);
     FakeRaftLog.start(proposer, scope);
     return proposer;
   }

@@ -69,7 +69,7 @@ final class ProposerTest {
   }
 
   private Proposer started(int queueMax, Duration drainMax) {
-    Proposer proposer = new Proposer(log, log.stage(queueMax), ORIGIN, drainMax, LONG, metrics);
+    Proposer proposer = log.proposer(queueMax, ORIGIN, drainMax, metrics);
     FakeRaftLog.start(proposer, scope);
     return proposer;
   }
@@ -93,11 +93,11 @@ final class ProposerTest {
   /** Applies an entry like the apply loop: first the replies, then the log's answer. */
   private static List<Reply> apply(Proposer proposer, FakeRaftLog.Submission submission) {
     List<Reply> replies = new ArrayList<>();
-    Optional<List<Proposal>> found = proposer.find(header(submission));
+    Optional<List<Proposal>> found = proposer.outcomes().find(header(submission));
     found.ifPresent(
         proposals -> {
           proposals.forEach(p -> replies.add(new Reply.Done(PutResponse.newBuilder())));
-          proposer.replied(header(submission), replies);
+          proposer.outcomes().replied(header(submission), replies);
         });
     submission.answer().complete(null);
     return replies;
@@ -113,7 +113,7 @@ final class ProposerTest {
 
   @Test
   void whatWaitsTogetherIsOneEntryAndRepliesMatchByPosition() throws Exception {
-    Proposer proposer = new Proposer(log, log.stage(10), ORIGIN, LONG, LONG, metrics);
+    Proposer proposer = log.proposer(10, ORIGIN, LONG, metrics);
     List<CompletableFuture<Reply>> outcomes = new ArrayList<>();
     for (String key : List.of("a", "b", "c")) {
       outcomes.add(proposer.propose(proposal(key), LONG));
@@ -152,7 +152,7 @@ final class ProposerTest {
     CompletableFuture<Reply> outcome = proposer.propose(proposal("a"), LONG, ticket);
     FakeRaftLog.Submission submission = log.submitted();
     long committing = System.nanoTime();
-    assertTrue(proposer.find(header(submission)).isPresent());
+    assertTrue(proposer.outcomes().find(header(submission)).isPresent());
     long committed = System.nanoTime();
     Thread.sleep(20);
     apply(proposer, submission);
@@ -272,7 +272,7 @@ final class ProposerTest {
 
   @Test
   void anEntryIsBoundedByCountAndBytes() throws Exception {
-    Proposer proposer = new Proposer(log, log.stage(5000), ORIGIN, LONG, LONG, metrics);
+    Proposer proposer = log.proposer(5000, ORIGIN, LONG, metrics);
     for (int i = 0; i < StageQueue.COUNT_MAX + 1; i++) {
       unheard.add(proposer.propose(proposal("k"), LONG));
     }
@@ -292,7 +292,7 @@ final class ProposerTest {
 
   @Test
   void aFullQueueRefuses() throws Exception {
-    Proposer proposer = new Proposer(log, log.stage(2), ORIGIN, Duration.ZERO, LONG, metrics);
+    Proposer proposer = log.proposer(2, ORIGIN, Duration.ZERO, metrics);
     unheard.add(proposer.propose(proposal("a"), LONG));
     unheard.add(proposer.propose(proposal("b"), LONG));
     assertEquals(
@@ -303,7 +303,7 @@ final class ProposerTest {
 
   @Test
   void aQuietCallerAndACheckpointPassAFloodThatHasFilledTheQueue() throws Exception {
-    Proposer proposer = new Proposer(log, log.stage(3000), ORIGIN, Duration.ZERO, LONG, metrics);
+    Proposer proposer = log.proposer(3000, ORIGIN, Duration.ZERO, metrics);
     for (int i = 0; i < 3000; i++) {
       unheard.add(proposer.propose(proposal("flood"), LONG));
     }
@@ -326,7 +326,7 @@ final class ProposerTest {
 
   @Test
   void aFullQueueTakesCommandsForLeases() throws Exception {
-    Proposer proposer = new Proposer(log, log.stage(1), ORIGIN, Duration.ZERO, LONG, metrics);
+    Proposer proposer = log.proposer(1, ORIGIN, Duration.ZERO, metrics);
     unheard.add(proposer.propose(proposal("a"), LONG));
     for (Proposal proposal :
         List.of(
@@ -387,8 +387,10 @@ final class ProposerTest {
     submission.answer().completeExceptionally(new IllegalStateException("of this test"));
     assertEquals(ErrorCode.TIMEOUT, failure(outcome));
     // The entry may still be applied, but has no callers any more.
-    assertEquals(Optional.empty(), proposer.find(header(submission)));
-    proposer.replied(header(submission), List.of(new Reply.Done(PutResponse.newBuilder())));
+    assertEquals(Optional.empty(), proposer.outcomes().find(header(submission)));
+    proposer
+        .outcomes()
+        .replied(header(submission), List.of(new Reply.Done(PutResponse.newBuilder())));
     CompletableFuture<Reply> next = proposer.propose(proposal("b"), LONG);
     apply(proposer, log.submitted());
     next.get();
@@ -451,8 +453,8 @@ final class ProposerTest {
     Proposer proposer = started(10, LONG);
     unheard.add(proposer.propose(proposal("a"), LONG));
     FakeRaftLog.Submission submission = log.submitted();
-    assertEquals(Optional.empty(), proposer.find(new EntryCodec.Header(ORIGIN + 1, 1)));
-    assertTrue(proposer.find(header(submission)).isPresent());
+    assertEquals(Optional.empty(), proposer.outcomes().find(new EntryCodec.Header(ORIGIN + 1, 1)));
+    assertTrue(proposer.outcomes().find(header(submission)).isPresent());
     apply(proposer, submission);
     proposer.close();
   }
@@ -527,13 +529,7 @@ final class ProposerTest {
     List<CompletableFuture<Reply>> outcomes = new ArrayList<>();
     Set<String> stopped = ConcurrentHashMap.newKeySet();
     Proposer proposer =
-        new Proposer(
-            roundLog,
-            roundLog.stage(50),
-            ORIGIN,
-            Duration.ofMillis(drainMillis),
-            LONG,
-            NodeMetrics.NONE);
+        roundLog.proposer(50, ORIGIN, Duration.ofMillis(drainMillis), NodeMetrics.NONE);
     try (TestThreads threads = new TestThreads();
         TaskScope loops = TaskScope.open("round")) {
       FakeRaftLog.start(proposer, loops);

@@ -41,7 +41,7 @@ final class RequestBurstTest {
 
   /** Returns a proposer whose loop waits, so that it takes nothing unless it is woken. */
   private Proposer idle(NodeMetrics metrics) {
-    Proposer proposer = new Proposer(log, log.stage(100), 1, LONG, LONG, metrics);
+    Proposer proposer = log.proposer(100, 1, LONG, metrics);
     FakeRaftLog.start(proposer, scope);
     TestThreads.await(
         "the loop waits",
@@ -63,6 +63,7 @@ final class RequestBurstTest {
 
   @Test
   void proposalsAtALeaderAreOneEntryThatTheStageSends() throws Exception {
+    log.leads = true;
     propose(idle(new NodeMetrics() {}), 3);
     assertEquals(3, EntryCodec.proposals(log.submitted().entry()).size());
     assertEquals("burst-test/propose", Objects.requireNonNull(log.submitter).getName());

@@ -50,7 +50,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The adapter on a real store, with the test as an updater that has a thread of its own. */
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-final class RatisStateMachineTest implements RatisStateMachine.Observer {
+final class RatisStateMachineTest {
+  private static final RatisStateMachine.Observer NO_OBSERVER =
+      new RatisStateMachine.Observer(() -> {}, applies -> {});
   private static final int ALL = Integer.MAX_VALUE / 4;
 
   // Each commit of the engine takes a permit.
@@ -75,7 +77,8 @@ final class RatisStateMachineTest implements RatisStateMachine.Observer {
                 LogListener.class.getClassLoader(),
                 new Class<?>[] {LogListener.class},
                 (proxy, method, arguments) -> event(method.getName()));
-    adapter = new RatisStateMachine(loop, store.state(), store::state, listener, this, false);
+    adapter =
+        new RatisStateMachine(loop, store.state(), store::state, listener, NO_OBSERVER, false);
     adapter.follow(null);
     scope.fork("commit", loop::run);
   }
@@ -94,12 +97,6 @@ final class RatisStateMachineTest implements RatisStateMachine.Observer {
       throw new StorageException("the disk of this test is full");
     }
   }
-
-  @Override
-  public void stateChanged() {}
-
-  @Override
-  public void applying(boolean applies) {}
 
   @AfterEach
   void close() {
@@ -214,7 +211,8 @@ final class RatisStateMachineTest implements RatisStateMachine.Observer {
   @Test
   void aDamagedStoreIsRefusedBecauseThisUpdaterCannotBeHeld() {
     var damaged =
-        new RatisStateMachine(loop, store.state(), store::state, adapter.listener(), this, true);
+        new RatisStateMachine(
+            loop, store.state(), store::state, adapter.listener(), NO_OBSERVER, true);
     assertThrows(IllegalStateException.class, () -> damaged.follow(null));
     assertTrue(damaged.applied().await(1).isCompletedExceptionally());
   }

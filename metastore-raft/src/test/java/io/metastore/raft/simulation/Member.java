@@ -102,15 +102,14 @@ final class Member {
     LeaseExpirer[] expirer = new LeaseExpirer[1];
     log =
         new MemberLog(
-            cluster, number, machine, timer, views.state().appliedIndex(), () -> expirer[0].wake());
-    proposer =
-        new Proposer(
-            log,
-            log.stage,
+            cluster,
+            number,
+            machine,
+            timer,
+            views.state().appliedIndex(),
             random.nextLong() | 1,
-            TIMEOUT,
-            ELECTION.multipliedBy(2),
-            NodeMetrics.NONE);
+            () -> expirer[0].wake());
+    proposer = log.proposer;
     barrier = new ReadBarrier(log, timer, 1 << 10, TIMEOUT, NodeMetrics.NONE);
     Consensus consensus = new Consensus(proposer, barrier, log::status);
     expirer[0] =
@@ -142,7 +141,7 @@ final class Member {
         StateMachine.of(
             disk,
             views,
-            proposer,
+            proposer.outcomes(),
             new ApplyListeners(
                 List.of(
                     hub, (view, changes) -> invariants.published(machine, view.state(), changes)),

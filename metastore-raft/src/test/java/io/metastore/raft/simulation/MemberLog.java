@@ -3,10 +3,11 @@ package io.metastore.raft.simulation;
 import io.metastore.core.apply.Commit;
 import io.metastore.core.apply.EntryGroup;
 import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.apply.CommittedLog;
-import io.metastore.raft.log.ProposeStage;
+import io.metastore.raft.log.Proposer;
 import io.metastore.raft.log.RaftLog;
 import io.metastore.raft.ratis.LogParts;
 import java.nio.ByteBuffer;
@@ -23,13 +24,18 @@ final class MemberLog implements RaftLog, CommittedLog {
   private static final int NOBODY = -1;
 
   /** Two large entries wait, and a third one is refused. */
-  private static final ProposeStage.Limits LIMITS =
-      new ProposeStage.Limits(1 << 10, Long.MAX_VALUE, 40_000);
+  private static final Proposer.Limits LIMITS =
+      new Proposer.Limits(
+          1 << 10,
+          Long.MAX_VALUE,
+          40_000,
+          Member.TIMEOUT,
+          Duration.ofNanos(2 * Cluster.ELECTION_NANOS));
 
   /** Time for which the leader's disk is busy with a group. */
   private static final Duration WRITE = Duration.ofNanos(200_000);
 
-  final ProposeStage stage;
+  final Proposer proposer;
   private final ScopeTimer timer;
   private final Cluster cluster;
   private final int member;
@@ -58,6 +64,7 @@ final class MemberLog implements RaftLog, CommittedLog {
       Machine machine,
       ScopeTimer timer,
       long applied,
+      long origin,
       Runnable leadershipChanged) {
     this.cluster = cluster;
     this.member = member;
@@ -68,7 +75,7 @@ final class MemberLog implements RaftLog, CommittedLog {
     this.delivered = applied;
     this.parts = new LogParts(applied);
     this.timer = timer;
-    this.stage = new ProposeStage(LIMITS, () -> reign != null, timer, () -> 0);
+    this.proposer = new Proposer(this, LIMITS, origin, timer, () -> 0, NodeMetrics.NONE);
   }
 
   private static <T> CompletableFuture<T> refused(String why) {
@@ -76,8 +83,15 @@ final class MemberLog implements RaftLog, CommittedLog {
   }
 
   @Override
-  public CompletableFuture<Void> submit(byte[] entry) {
-    return atLeader(log -> log.stage.append(entry));
+  public boolean leads() {
+    return reign != null;
+  }
+
+  @Override
+  public CompletableFuture<Void> forward(byte[] entry) {
+    return leads()
+        ? refused("this member leads")
+        : atLeader(log -> log.proposer.appends().add(entry));
   }
 
   @Override
@@ -189,7 +203,7 @@ final class MemberLog implements RaftLog, CommittedLog {
 
   private void endReign(@Nullable Reign before) {
     leadershipChanged.run();
-    stage.leadershipChanged();
+    proposer.appends().leadershipChanged();
     if (before != null) {
       before.end();
     }
@@ -256,7 +270,7 @@ final class MemberLog implements RaftLog, CommittedLog {
 
   private void setApplying(boolean now) {
     applying = now;
-    stage.storeApplies(now);
+    proposer.appends().storeApplies(now);
   }
 
   @Override

@@ -66,10 +66,10 @@ class SimulationTest {
   @Test
   @Tag("long")
   void aLostWakeUpIsFoundAndRepeatedExactly() {
-    String type = "io.metastore.raft.log.ProposeStage";
-    String found = find(new Planted(type, "Wakeup.check", null));
+    String type = "io.metastore.raft.log.LeaderAppends";
+    String found = find(new Planted(type, "Runnable.run", null));
     assertTrue(found.contains("nothing waits without a reason"), found);
-    assertEquals(found, find(new Planted(type, "Wakeup.check", null)));
+    assertEquals(found, find(new Planted(type, "Runnable.run", null)));
   }
 
   @Test

@@ -1,10 +1,12 @@
 package io.metastore.core.apply;
 
 import com.google.protobuf.Message;
+import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.auth.AuthCommands;
 import io.metastore.core.auth.AuthLedger;
 import io.metastore.core.compact.Compaction;
+import io.metastore.core.consensus.Reply;
 import io.metastore.core.member.Downgrades;
 import io.metastore.core.member.MemberCommands;
 import io.metastore.core.message.Proposal;
@@ -21,6 +23,7 @@ import io.metastore.core.quota.Alarms;
 import io.metastore.core.quota.Costs;
 import io.metastore.core.txn.Txns;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Table of the commands in the log. A row states the restrictions that refuse a command, the space
@@ -164,18 +167,60 @@ public final class LogCommand {
 
   /**
    * Checks the restrictions and the caller's permissions at a proposal's place in the log, and
-   * applies its command.
+   * executes its command: the whole effect, in one revision, or nothing.
    *
-   * @throws MetastoreException if the command is refused; nothing was changed
+   * @param index log index of the proposal's entry
+   * @param ledger checks the caller's permissions, and receives changes of users and roles
+   * @param collector collects the records of the reply. Without one they are collected into the
+   *     writer's room, and a reply that exceeds the room is dropped
+   * @throws IllegalStateException if this release does not know the command, or refuses it after a
+   *     change; the node must then stop
    */
-  static Message.Builder run(
-      long index, Proposal proposal, MvccWriter writer, AuthLedger ledger, RangeCollector ranges) {
-    LogCommand command = of(proposal);
-    if (writer.alarms() != 0) {
-      Admission.check(writer.alarms(), command.kind, cost(proposal));
+  public static Reply execute(
+      long index,
+      Proposal proposal,
+      MvccWriter writer,
+      AuthLedger ledger,
+      @Nullable RangeCollector collector) {
+    requireKnown(index, proposal);
+    long writes = writer.view().writes();
+    try {
+      RangeCollector ranges =
+          collector == null ? RangeCollector.into(writer.replyRoom()) : collector;
+      LogCommand command = of(proposal);
+      if (writer.alarms() != 0) {
+        Admission.check(writer.alarms(), command.kind, cost(proposal));
+      }
+      ledger.check(proposal);
+      Message.Builder response = command.effect.apply(proposal, writer, ledger, index, ranges);
+      boolean fits = !writer.replyRoom().isExceeded();
+      writer.endCommand();
+      return fits ? new Reply.Done(response) : new Reply.Refused(ErrorCode.REPLY_TOO_LARGE);
+    } catch (MetastoreException e) {
+      // A change cannot be undone, and the caller of a refused command expects none.
+      if (writer.view().writes() != writes) {
+        throw new IllegalStateException(
+            "log entry %d was refused after %d changes"
+                .formatted(index, writer.view().writes() - writes),
+            e);
+      }
+      return new Reply.Refused(e.code());
     }
-    ledger.check(proposal);
-    return command.effect.apply(proposal, writer, ledger, index, ranges);
+  }
+
+  /**
+   * Refuses a field of our own that this release would ignore, while other members may not. The
+   * requests of clients may have any field: all releases ignore those that they do not know.
+   */
+  private static void requireKnown(long index, Proposal proposal) {
+    if (!proposal.getUnknownFields().isEmpty()
+        || !proposal.getMember().getUnknownFields().isEmpty()
+        || !proposal.getAuth().getUnknownFields().isEmpty()) {
+      throw new IllegalStateException(
+          "log entry "
+              + index
+              + " holds a command that this release does not know; it needs a later release");
+    }
   }
 
   private static Message.Builder put(MvccWriter writer, PutRequest request, RangeCollector ranges) {

@@ -331,7 +331,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
       long before = writer.revision();
       replies.add(
           isOfItsTerm(commit, proposal)
-              ? Execution.execute(commit.index(), proposal, writer, ledger, collector)
+              ? LogCommand.execute(commit.index(), proposal, writer, ledger, collector)
               : new Reply.Refused(ErrorCode.NOT_LEADER));
       origins.executed(proposal, before, writer);
     }

@@ -34,7 +34,7 @@ final class ProposalCheck {
           permissions.requireAdmin();
         }
       }
-      // Execution refuses it as unknown.
+      // LogCommand refuses it as unknown.
       case REQUEST_NOT_SET -> {}
       // Also each new command, so that none is open to everyone by mistake.
       default -> permissions.requireAdmin();

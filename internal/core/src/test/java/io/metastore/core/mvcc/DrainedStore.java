@@ -13,7 +13,7 @@ import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.CountingEngine;
 import io.metastore.core.Engines;
 import io.metastore.core.Texts;
-import io.metastore.core.apply.Execution;
+import io.metastore.core.apply.LogCommand;
 import io.metastore.core.auth.AuthLedger;
 import io.metastore.core.auth.AuthTable;
 import io.metastore.core.consensus.Reply;
@@ -86,7 +86,7 @@ public final class DrainedStore implements AutoCloseable {
     AuthLedger ledger = new AuthLedger(AuthTable.read(published.view()), writer.view());
     List<Reply> replies = new ArrayList<>();
     for (Proposal proposal : proposals) {
-      replies.add(Execution.execute(1, proposal, writer, ledger, collector));
+      replies.add(LogCommand.execute(1, proposal, writer, ledger, collector));
     }
     StoreState state = writer.finish(published.state().appliedIndex() + 1, TERM);
     engine.commit(batch);

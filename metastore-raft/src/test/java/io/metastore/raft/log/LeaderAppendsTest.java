@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.core.apply.EntryGroup;
 import io.metastore.core.consensus.Backlog;
+import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.TestTimer;
 import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.testkit.storage.TestThreads;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Positions of a log whose answers the test gives. Entries are named by their sizes in bytes. */
-class ProposeStageTest {
+class LeaderAppendsTest {
   private static final int WAITING_MAX = 100_000;
 
   private final List<List<Integer>> positions = new CopyOnWriteArrayList<>();
@@ -32,15 +34,22 @@ class ProposeStageTest {
   private final List<CompletableFuture<Void>> writes = new CopyOnWriteArrayList<>();
   private final List<Thread> appenders = new CopyOnWriteArrayList<>();
   private final FakeRaftLog log = new FakeRaftLog();
-  private final ProposeStage stage =
-      new ProposeStage(
-          new ProposeStage.Limits(1, 1, WAITING_MAX), () -> log.leads, TestTimer.SHARED, () -> 0);
+  private final Proposer proposer =
+      new Proposer(
+          log,
+          new Proposer.Limits(1, 1, WAITING_MAX, Duration.ZERO, Duration.ZERO),
+          1,
+          TestTimer.SHARED,
+          () -> 0,
+          NodeMetrics.NONE);
+  private final LeaderAppends appends = proposer.appends();
   private final TaskScope scope = TaskScope.open("test");
 
   @BeforeEach
   void start() {
+    log.leads = true;
     log.appends = this::log;
-    scope.fork("propose", () -> stage.run(proposals -> {}, log));
+    scope.fork("propose", proposer::run);
   }
 
   @AfterEach
@@ -59,7 +68,7 @@ class ProposeStageTest {
   }
 
   private void append(int size) {
-    outcomes.add(stage.append(new byte[size]));
+    outcomes.add(appends.add(new byte[size]));
   }
 
   private void awaitPositions(int count) {
@@ -113,21 +122,21 @@ class ProposeStageTest {
 
   @Test
   void entriesThatComeWhileTheStoreIsBusyShareTheNextPosition() {
-    stage.storeApplies(true);
+    appends.storeApplies(true);
     append(1);
     append(2);
     assertEquals(List.of(), positions);
-    stage.storeApplies(false);
+    appends.storeApplies(false);
     awaitPositions(1);
     assertEquals(List.of(List.of(1, 2)), positions);
   }
 
   @Test
   void aDeposedLeaderDoesNotWaitForItsStore() {
-    stage.storeApplies(true);
+    appends.storeApplies(true);
     append(1);
     log.leads = false;
-    stage.leadershipChanged();
+    appends.leadershipChanged();
     awaitPositions(1);
   }
 
@@ -152,7 +161,7 @@ class ProposeStageTest {
     assertEquals(List.of(List.of(1), List.of(WAITING_MAX)), positions);
     append(2);
     assertFalse(outcomes.get(3).isDone());
-    assertEquals(new Backlog("entries", 2, WAITING_MAX), stage.backlog());
+    assertEquals(new Backlog("entries", 2, WAITING_MAX), appends.backlog());
   }
 
   @Test

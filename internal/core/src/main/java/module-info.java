@@ -30,6 +30,8 @@ module io.metastore.core {
   exports io.metastore.core.fair to
       io.metastore.app,
       io.metastore.raft;
+  exports io.metastore.core.index to
+      io.metastore.raft;
   exports io.metastore.core.keyindex to
       io.metastore.raft;
   exports io.metastore.core.digest to

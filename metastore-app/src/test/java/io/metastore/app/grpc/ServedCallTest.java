@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 /** Tests of the end that all kinds of call share. The test takes the part of gRPC. */
 final class ServedCallTest {
   private final MemoryPool pool = MemoryPool.of(1 << 20);
-  private final TestMethods methods = new TestMethods(pool, new UnreadResponses(pool, check -> {}));
+  private final TestMethods all = new TestMethods(pool, new UnreadResponses(pool, check -> {}));
 
   @AfterEach
   void close() {
-    methods.close();
+    all.close();
   }
 
   private static final class Transport extends ServerCall<WatchRequest, WatchResponse> {
@@ -56,8 +56,8 @@ final class ServedCallTest {
 
     Stream() {
       super(
-          methods.table,
-          methods.counters(WatchGrpc.getWatchMethod()),
+          all.table,
+          all.counters(WatchGrpc.getWatchMethod()),
           new Transport(),
           new Metadata(),
           false);
@@ -81,7 +81,7 @@ final class ServedCallTest {
   }
 
   private List<String> countedEnds() {
-    return methods.registry.scrape().stream()
+    return all.registry.scrape().stream()
         .filter(metric -> metric.getMetadata().getName().startsWith("grpc_server_handled"))
         .flatMap(metric -> ((CounterSnapshot) metric).getDataPoints().stream())
         .filter(series -> series.getValue() > 0)
@@ -93,12 +93,12 @@ final class ServedCallTest {
   void aStreamThatGrpcHasClosedLeavesTheOpenStreams() {
     Stream stream = new Stream();
     var listener = stream.start();
-    methods.streams.handOver();
+    all.streams.handOver();
     assertEquals(1, stream.handOvers);
 
     listener.onComplete();
 
-    methods.streams.handOver();
+    all.streams.handOver();
     assertEquals(1, stream.handOvers);
     assertEquals(List.of("1 Unknown"), countedEnds());
   }

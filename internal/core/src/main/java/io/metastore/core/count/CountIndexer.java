@@ -1,18 +1,18 @@
 package io.metastore.core.count;
 
-import io.metastore.core.compact.Compactor;
+import io.metastore.api.storage.WriteBatch;
+import io.metastore.core.index.LogFollower;
 import io.metastore.core.mvcc.Change;
 import io.metastore.core.mvcc.KnownCounts;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreState;
-import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,12 +23,16 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. One thread runs the steps.
  */
-public final class CountIndexer {
+public final class CountIndexer extends LogFollower {
   private static final Logger LOG = LoggerFactory.getLogger(CountIndexer.class);
 
-  private final Supplier<PublishedView> views;
   private final LongSupplier nanoTime;
   private final CountLimits limits;
+  // These four belong to the task. The first three describe the last step, and its view.
+  private @Nullable CountStep last;
+  private boolean exists;
+  private long keys;
+  private boolean building;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition needed = lock.newCondition();
   // Guarded by lock, as are all fields below.
@@ -45,7 +49,7 @@ public final class CountIndexer {
    * @param nanoTime a monotonic clock
    */
   public CountIndexer(Supplier<PublishedView> views, LongSupplier nanoTime, CountLimits limits) {
-    this.views = views;
+    super("count", views, nanoTime);
     this.nanoTime = nanoTime;
     this.limits = limits;
     pace = new CountPace(nanoTime.getAsLong());
@@ -53,12 +57,6 @@ public final class CountIndexer {
       newest = view.state();
       store = view.knownCounts();
     }
-  }
-
-  /** Starts the steps as a task of a scope. */
-  public void start(TaskScope scope, Compactor.Applier applier) {
-    // A platform thread: engine calls would pin a virtual thread's carrier.
-    scope.forkPlatform("count", scope.outlastingDamage(() -> run(applier)));
   }
 
   /**
@@ -89,34 +87,26 @@ public final class CountIndexer {
     }
   }
 
-  private void run(Compactor.Applier applier) throws InterruptedException, ExecutionException {
-    boolean complete = false;
-    boolean building = false;
-    while (true) {
-      awaitWork(complete);
-      long started = nanoTime.getAsLong();
-      CountStep step;
-      KnownCounts source;
-      boolean exists;
-      long keys;
-      try (PublishedView view = views.get()) {
-        step = CountStep.next(view, limits);
-        source = view.knownCounts();
-        exists = CountIndex.of(view.view()).isPresent();
-        keys = view.keys();
-      }
-      long stepNanos = nanoTime.getAsLong() - started;
-      if (!step.batch().isEmpty()
-          && !applier.applyMaintenance(step.batch(), () -> isStore(source)).get()) {
-        return;
-      }
-      complete = step.complete();
-      if (building && exists && complete) {
+  @Override
+  protected void awaitStep() throws InterruptedException {
+    CountStep step = last;
+    last = null;
+    if (step != null) {
+      if (building && exists && step.complete()) {
         LogLine.info(LOG).addKeyValue("keys", keys).log("count index built");
       }
-      building = !exists || (building && !complete);
-      pause(step, stepNanos);
+      building = !exists || (building && !step.complete());
+      pause(step);
     }
+    awaitWork(step != null && step.complete());
+  }
+
+  @Override
+  protected WriteBatch step(PublishedView view, boolean continued) {
+    exists = CountIndex.of(view.view()).isPresent();
+    keys = view.keys();
+    last = CountStep.next(view, limits);
+    return last.batch();
   }
 
   private void awaitWork(boolean complete) throws InterruptedException {
@@ -132,22 +122,13 @@ public final class CountIndexer {
     }
   }
 
-  private void pause(CountStep step, long stepNanos) throws InterruptedException {
+  private void pause(CountStep step) throws InterruptedException {
     lock.lockInterruptibly();
     try {
-      long left = pace.pauseNanos(step, stepNanos);
+      long left = pace.pauseNanos(step, stepNanos());
       while (left > 0 && !urgent && !pace.isStepDue()) {
         left = needed.awaitNanos(left);
       }
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private boolean isStore(KnownCounts source) {
-    lock.lock();
-    try {
-      return source.equals(store);
     } finally {
       lock.unlock();
     }

@@ -16,8 +16,8 @@
  * io.metastore.core.count.CountIndexer} moves the position in the background. The index belongs to
  * one member: it is in no digest, hash or backup, and releases that do not know it leave it alone.
  *
- * <p>Reads run on any thread that holds a view. May use {@code core.mvcc}, {@code core.compact} and
- * the storage SPI.
+ * <p>Reads run on any thread that holds a view. May use {@code core.mvcc}, {@code core.compact},
+ * {@code core.index} and the storage SPI.
  */
 @NullMarked
 package io.metastore.core.count;

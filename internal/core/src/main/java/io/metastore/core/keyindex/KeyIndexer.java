@@ -1,16 +1,13 @@
 package io.metastore.core.keyindex;
 
 import io.metastore.api.storage.WriteBatch;
-import io.metastore.core.compact.Compactor;
+import io.metastore.core.index.LogFollower;
 import io.metastore.core.message.AlarmType;
-import io.metastore.core.mvcc.KnownCounts;
 import io.metastore.core.mvcc.OperationCounts;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.quota.Alarms;
 import io.metastore.core.task.TaskScope;
-import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -25,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One thread runs it.
  */
-public final class KeyIndexer {
+public final class KeyIndexer extends LogFollower {
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** Time for which a scan keeps the index current. */
@@ -42,21 +39,20 @@ public final class KeyIndexer {
 
   private static final long PAUSE_FACTOR_MAX = 30;
 
-  /** Store and state that need no pass, so that an idle member does not ask its engine again. */
-  private record Indexed(KnownCounts store, StoreState state) {}
-
-  /** Store that has no rows of the index to remove before its next compaction. */
-  private record Kept(KnownCounts store, long compactedRevision) {}
-
-  private final Supplier<PublishedView> views;
   private final OperationCounts counts;
   private final LongSupplier nanoTime;
   private long lookedNanos;
   private long lookedChanges;
   private long rate;
-  private @Nullable Indexed indexed;
+  // State that needs no pass, so that an idle member does not ask its engine again.
+  private @Nullable StoreState indexed;
   private long wantedUntilNanos;
-  private @Nullable Kept kept;
+  // Compaction mark at which the store has no rows of the index to remove; null if unknown.
+  private @Nullable Long keptAt;
+  // Null between passes.
+  private @Nullable KeyIndexPass pass;
+  private boolean passBegun;
+  private long lagMin = 1;
 
   /**
    * Creates an indexer. {@link #start} starts it.
@@ -66,7 +62,7 @@ public final class KeyIndexer {
    * @param nanoTime a monotonic clock
    */
   public KeyIndexer(Supplier<PublishedView> views, OperationCounts counts, LongSupplier nanoTime) {
-    this.views = views;
+    super("keys", views, nanoTime);
     this.counts = counts;
     this.nanoTime = nanoTime;
     lookedNanos = nanoTime.getAsLong();
@@ -74,49 +70,77 @@ public final class KeyIndexer {
     wantedUntilNanos = lookedNanos;
   }
 
-  /** Starts the passes as a task of a scope. */
-  public void start(TaskScope scope, Compactor.Applier applier) {
-    // A platform thread: engine calls would pin a virtual thread's carrier.
-    scope.forkPlatform("keys", scope.outlastingDamage(() -> run(applier)));
-  }
-
-  private void run(Compactor.Applier applier) throws InterruptedException, ExecutionException {
-    while (true) {
-      TaskScope.pause(LOOK_NANOS);
-      look(applier);
+  @Override
+  protected void awaitStep() throws InterruptedException {
+    if (!awaitRestOfWork()) {
+      do {
+        TaskScope.pause(LOOK_NANOS);
+      } while (measureRate() >= RATE_MAX);
     }
   }
 
-  /** Does the work that is due. */
-  void look(Compactor.Applier applier) throws InterruptedException, ExecutionException {
-    long lagMin = 1;
-    while (measureRate() < RATE_MAX && runPass(applier, lagMin)) {
-      // The next pass follows at once, because a pass takes only a section of LOG.
-      lagMin = LAG_MIN;
+  /** Pauses after a step of a pass. Returns false if the next step waits for the next look. */
+  boolean awaitRestOfWork() throws InterruptedException {
+    if (pass != null && passBegun) {
+      long factor = Math.min(measureRate() / RATE_PER_PAUSE, PAUSE_FACTOR_MAX);
+      // Never 0, because a pass that writes nothing notices only here that the member closes.
+      TaskScope.pause(Math.max(1, stepNanos() * factor));
     }
+    if (pass != null && !pass.isComplete()) {
+      return true;
+    }
+    // The next pass follows at once, because a pass takes only a section of LOG.
+    boolean follows = pass != null && measureRate() < RATE_MAX;
+    pass = null;
+    lagMin = follows ? LAG_MIN : 1;
+    return follows;
+  }
+
+  @Override
+  protected WriteBatch step(PublishedView view, boolean continued) {
+    if (!continued) {
+      pass = null;
+      indexed = null;
+      keptAt = null;
+    }
+    passBegun = pass != null;
+    if (pass != null && !lacksSpace(view)) {
+      return pass.step(view.view());
+    }
+    pass = null;
+    boolean wanted = isWanted(view);
+    if (lacksSpace(view) || view.state().equals(indexed)) {
+      return new WriteBatch();
+    }
+    if (!wanted) {
+      return removalIfOutdated(view);
+    }
+    pass =
+        KeyIndexPass.next(view, lagMin, counts.largePutRevision(), KeyIndexPass.Limits.DEFAULT)
+            .orElse(null);
+    indexed = lagMin == 1 && pass == null ? view.state() : null;
+    return new WriteBatch();
   }
 
   private boolean isWanted(PublishedView view) {
     long now = nanoTime.getAsLong();
     if (view.pollKeyIndexWanted()) {
       wantedUntilNanos = now + WANTED_NANOS;
-      kept = null;
+      keptAt = null;
     }
     return wantedUntilNanos - now > 0;
   }
 
   /** Returns deletes for a part of an index that a compaction has passed. */
   private WriteBatch removalIfOutdated(PublishedView view) {
-    Kept now = new Kept(view.knownCounts(), view.compactedRevision());
-    if (now.equals(kept)) {
+    long mark = view.compactedRevision();
+    if (keptAt != null && keptAt == mark) {
       return new WriteBatch();
     }
     boolean usable =
-        KeyIndexRows.position(view.view())
-            .filter(position -> position.main() >= now.compactedRevision())
-            .isPresent();
+        KeyIndexRows.position(view.view()).filter(position -> position.main() >= mark).isPresent();
     WriteBatch removal = usable ? new WriteBatch() : KeyIndexRows.removal(view.view());
-    kept = removal.isEmpty() ? now : null;
+    keptAt = removal.isEmpty() ? mark : null;
     return removal;
   }
 
@@ -131,60 +155,8 @@ public final class KeyIndexer {
     return rate;
   }
 
-  /**
-   * Returns false if no pass is due, if space is lacking, or if the store is replaced or closed.
-   */
-  private boolean runPass(Compactor.Applier applier, long lagMin)
-      throws InterruptedException, ExecutionException {
-    Optional<KeyIndexPass> pass = Optional.empty();
-    WriteBatch removal = new WriteBatch();
-    // Stands for the store, because a snapshot that replaces the store brings a new cache.
-    KnownCounts store;
-    try (PublishedView view = views.get()) {
-      store = view.knownCounts();
-      boolean wanted = isWanted(view);
-      if (lacksSpace(view) || new Indexed(store, view.state()).equals(indexed)) {
-        return false;
-      }
-      if (wanted) {
-        pass =
-            KeyIndexPass.next(view, lagMin, counts.largePutRevision(), KeyIndexPass.Limits.DEFAULT);
-        indexed = lagMin == 1 && pass.isEmpty() ? new Indexed(store, view.state()) : null;
-      } else {
-        removal = removalIfOutdated(view);
-      }
-    }
-    if (!removal.isEmpty()) {
-      boolean unused = applier.applyMaintenance(removal, () -> isStore(store)).get();
-    }
-    while (pass.isPresent() && !pass.get().isComplete()) {
-      long started = nanoTime.getAsLong();
-      WriteBatch batch;
-      try (PublishedView view = views.get()) {
-        if (!view.knownCounts().equals(store) || lacksSpace(view)) {
-          return false;
-        }
-        batch = pass.get().step(view.view());
-      }
-      long stepNanos = nanoTime.getAsLong() - started;
-      if (!batch.isEmpty() && !applier.applyMaintenance(batch, () -> isStore(store)).get()) {
-        return false;
-      }
-      long factor = Math.min(measureRate() / RATE_PER_PAUSE, PAUSE_FACTOR_MAX);
-      // Never 0, because a pass that writes nothing notices only here that the member closes.
-      TaskScope.pause(Math.max(1, stepNanos * factor));
-    }
-    return pass.isPresent();
-  }
-
   /** Returns true during the alarm, when the rest of a disk is for deletes and compaction. */
   private static boolean lacksSpace(PublishedView view) {
     return Alarms.isRaised(view.state().alarms(), AlarmType.NOSPACE);
-  }
-
-  private boolean isStore(KnownCounts store) {
-    try (PublishedView view = views.get()) {
-      return view.knownCounts().equals(store);
-    }
   }
 }

@@ -11,7 +11,7 @@
  * no digest, hash or backup, and releases that do not know it leave it alone.
  *
  * <p>Reads run on any thread that holds a view. May use {@code core.mvcc}, {@code core.compact},
- * {@code core.quota}, {@code core.task} and the storage SPI.
+ * {@code core.index}, {@code core.quota}, {@code core.task} and the storage SPI.
  */
 @NullMarked
 package io.metastore.core.keyindex;

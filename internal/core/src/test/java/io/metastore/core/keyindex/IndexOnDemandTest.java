@@ -8,6 +8,7 @@ import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.StoreUnderTest;
 import io.metastore.core.Texts;
+import io.metastore.core.compact.Compactor;
 import io.metastore.core.mvcc.MvccWriter;
 import io.metastore.core.mvcc.OperationCounts;
 import io.metastore.core.mvcc.PublishedView;
@@ -48,12 +49,15 @@ final class IndexOnDemandTest {
   /** Lets the indexer do what is due. Returns true if it has written something. */
   private boolean works() throws Exception {
     AtomicInteger batches = new AtomicInteger();
-    indexer.look(
+    Compactor.Applier applier =
         (batch, wanted) -> {
           store.stateMachine().applyMaintenance(batch);
           batches.incrementAndGet();
           return CompletableFuture.completedFuture(true);
-        });
+        };
+    do {
+      assertTrue(indexer.advance(applier));
+    } while (indexer.awaitRestOfWork());
     return batches.get() > 0;
   }
 

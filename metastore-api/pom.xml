@@ -11,13 +11,4 @@
   <artifactId>metastore-api</artifactId>
   <name>MetaStore :: API</name>
   <description>The public API: the typed store interface, its errors, and the SPI for storage engines.</description>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -3,8 +3,8 @@
  * engines. It depends on the JDK only; the null annotations are needed by compilers, not at run
  * time.
  */
-// The former names of the services are deprecated, and the modules of an export are built later.
-@SuppressWarnings({"deprecation", "module"})
+// The qualified exports name modules that are built after this one.
+@SuppressWarnings("module")
 module io.metastore.api {
   requires static java.management;
   requires static org.jspecify;
@@ -59,7 +59,14 @@ module io.metastore.api {
       io.metastore.raft,
       io.metastore.spring,
       io.metastore.tools;
-  exports io.metastore.api.provider;
+  exports io.metastore.api.recipe to
+      io.metastore.app,
+      io.metastore.client,
+      io.metastore.client.plain,
+      io.metastore.embedded,
+      io.metastore.junit,
+      io.metastore.protocol,
+      io.metastore.spring;
   exports io.metastore.api.setting to
       io.metastore.app,
       io.metastore.embedded,
@@ -69,6 +76,4 @@ module io.metastore.api {
 
   uses io.metastore.api.EmbeddedProvider;
   uses io.metastore.api.RemoteProvider;
-  uses io.metastore.api.provider.EmbeddedProvider;
-  uses io.metastore.api.provider.RemoteProvider;
 }

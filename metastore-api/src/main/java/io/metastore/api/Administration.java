@@ -132,9 +132,7 @@ public interface Administration {
    *
    * @throws RefusedException on etcd's servers
    */
-  default int clusterVersion() {
-    throw new RefusedException(ErrorCode.NOT_CAPABLE, "this store has no cluster version");
-  }
+  int clusterVersion();
 
   /**
    * Raises the cluster version to the newest one that the members support, and returns it. No
@@ -144,9 +142,7 @@ public interface Administration {
    * @throws RefusedException on etcd's servers, or if a member runs an older release or does not
    *     answer. The message names that member. A replica that does not answer is ignored
    */
-  default int finalizeUpgrade() {
-    throw new RefusedException(ErrorCode.NOT_CAPABLE, "this store has no cluster version");
-  }
+  int finalizeUpgrade();
 
   /**
    * Returns the metrics of the member in this JVM, in Prometheus' text format. They are those of a
@@ -154,9 +150,7 @@ public interface Administration {
    *
    * @throws RefusedException with {@link ErrorCode#NOT_CAPABLE} for a store on servers
    */
-  default String metrics() {
-    throw new RefusedException(ErrorCode.NOT_CAPABLE, "this store has no metrics");
-  }
+  String metrics();
 
   /** Returns the users and roles. */
   AccessControl access();

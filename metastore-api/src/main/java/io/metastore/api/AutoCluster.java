@@ -1,5 +1,6 @@
 package io.metastore.api;
 
+import io.metastore.api.host.Arguments;
 import io.metastore.api.host.CheckReturnValue;
 import io.metastore.api.net.HostPort;
 import java.net.InetSocketAddress;

@@ -16,7 +16,7 @@ public record Delete(Keys keys, boolean returnsPrevious) implements Operation {
    * @throws IllegalArgumentException for an empty prefix; {@link Keys#all()} selects every key
    */
   public Delete {
-    Arguments.noEmptyPrefix(keys);
+    EmptyPrefix.refuse(keys);
   }
 
   /** Returns an operation that deletes these keys. */

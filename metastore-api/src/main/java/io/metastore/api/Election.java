@@ -6,10 +6,8 @@ import io.metastore.api.host.CheckReturnValue;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Election by name among any number of candidates. One candidate leads at a time, and every client
@@ -22,58 +20,32 @@ import org.jspecify.annotations.Nullable;
  * <p>The keys are those of etcd's {@code etcdctl elect} and {@code concurrency.Election}, so
  * clients of etcd can take part. Thread-safe.
  */
-public final class Election {
-  private final Metastore store;
-  private final ContenderQueue queue;
-  private final @Nullable Duration stopTimeout;
+public abstract class Election {
 
-  Election(Metastore store, String name) {
-    this(store, new ContenderQueue(store, name), null);
-  }
-
-  private Election(Metastore store, ContenderQueue queue, @Nullable Duration stopTimeout) {
-    this.store = store;
-    this.queue = queue;
-    this.stopTimeout = stopTimeout;
-  }
+  /** For MetaStore's own implementation. */
+  protected Election() {}
 
   /** Leadership of the winner. It lasts until it is closed or lost. Thread-safe. */
-  public static final class Leadership extends HeldPlace {
-    // Null for the winner of a campaign.
-    private final @Nullable Candidature candidature;
+  public abstract static class Leadership implements HeldPlace {
 
-    Leadership(ContenderQueue.Front front) {
-      this(front, null);
-    }
-
-    Leadership(ContenderQueue.Front front, @Nullable Candidature candidature) {
-      super(front);
-      this.candidature = candidature;
-      // leader() and observe() show the key and its lease to every client.
-      front.keyShown().set(true);
-    }
+    /** For MetaStore's own implementation. */
+    protected Leadership() {}
 
     /**
      * Returns a condition that holds as long as this leadership lasts. A transaction with it has no
      * effect after the leadership was lost.
      */
-    public Compare stillLeading() {
-      return front.place().stillTaken();
-    }
+    public abstract Compare stillLeading();
 
     /** Returns false once the leadership is closed or {@linkplain #onLost lost}. */
-    public boolean isLeading() {
-      return front.tenure().isHeld();
-    }
+    public abstract boolean isLeading();
 
     /**
      * Replaces the value that other clients see for this leader.
      *
      * @throws RefusedException if the leadership was lost
      */
-    public void proclaim(String value) {
-      front.place().update(front.store(), bytes(value));
-    }
+    public abstract void proclaim(String value);
 
     /**
      * Resigns. If the store cannot be reached, the resignation is repeated in the background.
@@ -83,13 +55,7 @@ public final class Election {
      * then queues again. This method waits for that for a second at most.
      */
     @Override
-    public void close() {
-      if (candidature == null) {
-        super.close();
-      } else {
-        candidature.resign();
-      }
-    }
+    public abstract void close();
   }
 
   /**
@@ -101,95 +67,21 @@ public final class Election {
    * MetastoreException} if the leader cannot be read; the next call reads it again, and no change
    * is lost. If the store refuses the watch, every call throws the reason.
    */
-  public static final class Leaders implements Iterator<KeyValue>, AutoCloseable {
-    private final Metastore store;
-    private final ContenderQueue queue;
-    // Written by the iterating thread. It checks closed after writing, and close() closes the watch
-    // after setting closed, so one of the two closes a new watch.
-    private volatile Watch watch;
-    private volatile boolean closed;
-    private @Nullable KeyValue last;
-    private @Nullable KeyValue next;
-    // True if the leader may have changed since it was last read.
-    private boolean changed;
-    private long reconnections;
+  public abstract static class Leaders implements Iterator<KeyValue>, AutoCloseable {
 
-    private Leaders(Metastore store, ContenderQueue queue) {
-      this.store = store;
-      this.queue = queue;
-      RangeResult now = queue.front();
-      next = now.first().orElse(null);
-      watch = watchFrom(now);
-    }
-
-    private Watch watchFrom(RangeResult seen) {
-      return store.watch(WatchOptions.of(queue.allKeys()).from(seen.revision() + 1));
-    }
+    /** For MetaStore's own implementation. */
+    protected Leaders() {}
 
     /**
      * Waits for the next leader, or for the next value of the current one. Returns false after
      * {@link #close()}.
      */
     @Override
-    public boolean hasNext() {
-      while (next == null) {
-        if (changed) {
-          update(queue.front());
-        } else if (watch.outcome().isPresent()) {
-          if (!resume()) {
-            return false;
-          }
-        } else if (watch.reconnections() != reconnections) {
-          reconnections = watch.reconnections();
-          changed = true;
-        } else {
-          changed = watch.poll(ContenderQueue.CHECK_INTERVAL).isPresent();
-        }
-      }
-      return true;
-    }
-
-    private void update(RangeResult now) {
-      next = now.first().filter(leader -> !leader.equals(last)).orElse(null);
-      changed = false;
-    }
-
-    /** Restarts the watch after the compacted history; returns false if it was closed. */
-    private boolean resume() {
-      return switch (watch.outcome().orElseThrow()) {
-        case WatchOutcome.Closed closing -> false;
-        case WatchOutcome.Failed(MetastoreException cause) -> throw cause.withCallerTrace();
-        case WatchOutcome.Compacted compacted -> {
-          RangeResult now = queue.front();
-          watch.close();
-          watch = watchFrom(now);
-          reconnections = 0;
-          if (closed) {
-            watch.close();
-          }
-          update(now);
-          yield true;
-        }
-      };
-    }
-
-    @Override
-    public KeyValue next() {
-      KeyValue leader = hasNext() ? next : null;
-      if (leader == null) {
-        throw new NoSuchElementException("the watch of the election has ended: " + watch.outcome());
-      }
-      last = leader;
-      next = null;
-      return leader;
-    }
+    public abstract boolean hasNext();
 
     /** Ends the iteration. Closing twice is harmless. */
     @Override
-    public void close() {
-      closed = true;
-      watch.close();
-    }
+    public abstract void close();
   }
 
   /**
@@ -201,9 +93,7 @@ public final class Election {
    * @throws IllegalArgumentException if the TTL is not positive, or too long for a lease
    */
   @CheckReturnValue
-  public Election withTtl(Duration ttl) {
-    return new Election(store, queue.withTtl(ttl), stopTimeout);
-  }
+  public abstract Election withTtl(Duration ttl);
 
   /**
    * Returns the same election with a limit for the stop of a {@linkplain #join candidate's}
@@ -218,12 +108,7 @@ public final class Election {
    * @throws IllegalArgumentException if the time is not positive
    */
   @CheckReturnValue
-  public Election withStopTimeout(Duration timeout) {
-    if (!Arguments.present(timeout, "timeout").isPositive()) {
-      throw new IllegalArgumentException("the stop timeout must be positive, but is " + timeout);
-    }
-    return new Election(store, queue, timeout);
-  }
+  public abstract Election withStopTimeout(Duration timeout);
 
   /**
    * Adds a candidate that stays in the election until it is closed. Returns at once, also while the
@@ -246,9 +131,8 @@ public final class Election {
    *     returned. A paused program cannot be told in time, so writes still need {@link
    *     Leadership#stillLeading()}
    */
-  public ElectionCandidate join(String value, Consumer<Leadership> onElected, Runnable onDeposed) {
-    return ElectionCandidate.start(queue, stopTimeout, bytes(value), onElected, onDeposed);
-  }
+  public abstract ElectionCandidate join(
+      String value, Consumer<Leadership> onElected, Runnable onDeposed);
 
   /**
    * Waits until this candidate wins, on a lease that ends with the leadership. If this program
@@ -256,9 +140,7 @@ public final class Election {
    *
    * @param value the value that other clients see for this leader
    */
-  public Leadership campaign(String value) {
-    return new Leadership(queue.awaitFront(bytes(value), Long.MAX_VALUE).orElseThrow());
-  }
+  public abstract Leadership campaign(String value);
 
   /**
    * Waits until this candidate wins, on a lease of the caller.
@@ -266,9 +148,7 @@ public final class Election {
    * @param value the value that other clients see for this leader
    * @throws RefusedException if the lease ends, or the candidate's key is deleted, while waiting
    */
-  public Leadership campaign(Lease lease, String value) {
-    return new Leadership(queue.awaitFront(lease, bytes(value), Long.MAX_VALUE).orElseThrow());
-  }
+  public abstract Leadership campaign(Lease lease, String value);
 
   /**
    * Waits for a limited time until this candidate wins, on a lease as {@link #campaign(String)}
@@ -279,9 +159,7 @@ public final class Election {
    * @return empty if the time has passed; the candidate has withdrawn then
    * @throws RefusedException if the lease ends, or the candidate's key is deleted, while waiting
    */
-  public Optional<Leadership> tryCampaign(String value, Duration timeout) {
-    return queue.awaitFront(bytes(value), Arguments.timeoutNanos(timeout)).map(Leadership::new);
-  }
+  public abstract Optional<Leadership> tryCampaign(String value, Duration timeout);
 
   /**
    * Waits for a limited time until this candidate wins, on a lease of the caller. Calls with the
@@ -292,34 +170,20 @@ public final class Election {
    * @return empty if the time has passed; the candidate has withdrawn then
    * @throws RefusedException if the lease ends, or the candidate's key is deleted, while waiting
    */
-  public Optional<Leadership> tryCampaign(Lease lease, String value, Duration timeout) {
-    return queue
-        .awaitFront(lease, bytes(value), Arguments.timeoutNanos(timeout))
-        .map(Leadership::new);
-  }
+  public abstract Optional<Leadership> tryCampaign(Lease lease, String value, Duration timeout);
 
   /**
    * Returns the current leader's entry, with the value that it announced; empty if there is no
    * leader.
    */
-  public Optional<KeyValue> leader() {
-    return queue.front().first();
-  }
+  public abstract Optional<KeyValue> leader();
 
   /**
    * Returns the entries of all candidates, with the values that they announced. The leader is the
    * first, and the others follow in the order in which they would win.
    */
-  public List<KeyValue> candidates() {
-    return store.range(queue.inOrder()).entries();
-  }
+  public abstract List<KeyValue> candidates();
 
   /** Returns the current leader and then every later one. */
-  public Leaders observe() {
-    return new Leaders(store, queue);
-  }
-
-  private static Bytes bytes(String value) {
-    return Bytes.of(Arguments.present(value, "value"));
-  }
+  public abstract Leaders observe();
 }

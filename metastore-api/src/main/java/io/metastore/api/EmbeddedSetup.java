@@ -7,6 +7,7 @@ import io.metastore.api.OpenOptions.Member;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnknownOutcomeException;
+import io.metastore.api.host.Arguments;
 import io.metastore.api.host.CanIgnoreReturnValue;
 import io.metastore.api.host.CheckReturnValue;
 import java.net.InetSocketAddress;

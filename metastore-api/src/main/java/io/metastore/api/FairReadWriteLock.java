@@ -25,21 +25,10 @@ import java.time.Duration;
  * <p>The keys are below {@code name + "/read/"} and {@code name + "/write/"}. Nothing else may be
  * stored below {@code name + "/"}. Thread-safe.
  */
-public final class FairReadWriteLock {
-  private final Lock readLock;
-  private final Lock writeLock;
+public abstract class FairReadWriteLock {
 
-  private FairReadWriteLock(Lock readLock, Lock writeLock) {
-    this.readLock = readLock;
-    this.writeLock = writeLock;
-  }
-
-  static FairReadWriteLock of(Metastore store, String name) {
-    ContenderQueue all = new ContenderQueue(store, Arguments.notEmpty(name, "name"));
-    ContenderQueue readers = new ContenderQueue(store, name + "/read");
-    ContenderQueue writers = new ContenderQueue(store, name + "/write");
-    return new FairReadWriteLock(new Lock(readers.behind(writers)), new Lock(writers.behind(all)));
-  }
+  /** For MetaStore's own implementation. */
+  protected FairReadWriteLock() {}
 
   /**
    * Returns the same lock with another TTL for the leases that it makes; see {@link Lock#withTtl}.
@@ -47,17 +36,11 @@ public final class FairReadWriteLock {
    * @throws IllegalArgumentException if the TTL is not positive, or too long for a lease
    */
   @CheckReturnValue
-  public FairReadWriteLock withTtl(Duration ttl) {
-    return new FairReadWriteLock(readLock.withTtl(ttl), writeLock.withTtl(ttl));
-  }
+  public abstract FairReadWriteLock withTtl(Duration ttl);
 
   /** Returns the side that readers share. */
-  public Lock readLock() {
-    return readLock;
-  }
+  public abstract Lock readLock();
 
   /** Returns the side that one writer holds alone. */
-  public Lock writeLock() {
-    return writeLock;
-  }
+  public abstract Lock writeLock();
 }

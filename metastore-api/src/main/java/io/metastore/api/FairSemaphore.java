@@ -1,6 +1,5 @@
 package io.metastore.api;
 
-import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.host.CheckReturnValue;
 import java.time.Duration;
@@ -20,55 +19,25 @@ import java.util.Optional;
  * below {@code name + "/"}. Nothing else may be stored there. The permit of a client that has died
  * is free after the TTL, by default 60 seconds. Thread-safe.
  */
-public final class FairSemaphore {
-  private final ContenderQueue queue;
-  // The number of permits, as the value of each key.
-  private final Bytes permits;
+public abstract class FairSemaphore {
 
-  private FairSemaphore(ContenderQueue queue, Bytes permits) {
-    this.queue = queue;
-    this.permits = permits;
-  }
-
-  static FairSemaphore of(Metastore store, String name, int permits) {
-    Arguments.notEmpty(name, "name");
-    if (permits < 1) {
-      throw new IllegalArgumentException("permits must be at least 1: " + permits);
-    }
-    Bytes number = Bytes.of(Integer.toString(permits));
-    return new FairSemaphore(
-        new ContenderQueue(store, name, permits, other -> requireSame(name, number, other)),
-        number);
-  }
-
-  private static void requireSame(String name, Bytes permits, KeyValue other) {
-    if (!other.value().equals(permits)) {
-      throw new RefusedException(
-          ErrorCode.OTHER,
-          ("permits is %s for the semaphore %s, but the key %s has another number:"
-                  + " use the same number in all clients, or another name")
-              .formatted(permits, name, other.key()));
-    }
-  }
+  /** For MetaStore's own implementation. */
+  protected FairSemaphore() {}
 
   /** Acquired permit. Thread-safe. */
-  public static final class Permit extends HeldPlace {
-    private Permit(ContenderQueue.Front front) {
-      super(front);
-    }
+  public abstract static class Permit implements HeldPlace {
+
+    /** For MetaStore's own implementation. */
+    protected Permit() {}
 
     /**
      * Returns a condition that holds as long as this holder has the permit. A transaction with it
      * has no effect after the permit was lost.
      */
-    public Compare stillHeld() {
-      return front.place().stillTaken();
-    }
+    public abstract Compare stillHeld();
 
     /** Returns false once the permit is released or {@linkplain #onLost lost}. */
-    public boolean isHeld() {
-      return front.tenure().isHeld();
-    }
+    public abstract boolean isHeld();
   }
 
   /**
@@ -77,9 +46,7 @@ public final class FairSemaphore {
    * @throws IllegalArgumentException if the TTL is not positive, or too long for a lease
    */
   @CheckReturnValue
-  public FairSemaphore withTtl(Duration ttl) {
-    return new FairSemaphore(queue.withTtl(ttl), permits);
-  }
+  public abstract FairSemaphore withTtl(Duration ttl);
 
   /**
    * Waits for a permit.
@@ -87,9 +54,7 @@ public final class FairSemaphore {
    * @throws RefusedException if a client ahead in the queue uses another number of permits, or if
    *     the lease ends or the key is deleted while waiting
    */
-  public Permit acquire() {
-    return new Permit(queue.awaitFront(permits, Long.MAX_VALUE).orElseThrow());
-  }
+  public abstract Permit acquire();
 
   /**
    * Waits for a permit for a limited time.
@@ -98,7 +63,5 @@ public final class FairSemaphore {
    * @return empty if the time has passed
    * @throws RefusedException as {@link #acquire()} does
    */
-  public Optional<Permit> tryAcquire(Duration timeout) {
-    return queue.awaitFront(permits, Arguments.timeoutNanos(timeout)).map(Permit::new);
-  }
+  public abstract Optional<Permit> tryAcquire(Duration timeout);
 }

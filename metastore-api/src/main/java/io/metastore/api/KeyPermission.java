@@ -27,7 +27,7 @@ public record KeyPermission(Access access, Keys keys) {
   public KeyPermission {
     Objects.requireNonNull(access, "access");
     Objects.requireNonNull(keys, "keys");
-    Arguments.noEmptyPrefix(keys);
+    EmptyPrefix.refuse(keys);
   }
 
   /** Returns the permission to read and watch keys. */

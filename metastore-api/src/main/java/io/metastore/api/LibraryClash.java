@@ -2,6 +2,7 @@ package io.metastore.api;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.host.Causes;
 import java.net.URL;
 import java.util.ArrayList;
 import java.util.List;

@@ -31,35 +31,25 @@ import java.util.Optional;
  * with the same lease share one place in the queue. They hold the lock together, until the last of
  * them has released it. Threads that must exclude each other use {@link #acquire()}.
  */
-public final class Lock {
-  private final ContenderQueue queue;
+public abstract class Lock {
 
-  Lock(Metastore store, String name) {
-    this(new ContenderQueue(store, name));
-  }
-
-  Lock(ContenderQueue queue) {
-    this.queue = queue;
-  }
+  /** For MetaStore's own implementation. */
+  protected Lock() {}
 
   /** Acquired lock. Thread-safe. */
-  public static final class Held extends HeldPlace {
-    private Held(ContenderQueue.Front front) {
-      super(front);
-    }
+  public abstract static class Held implements HeldPlace {
+
+    /** For MetaStore's own implementation. */
+    protected Held() {}
 
     /**
      * Returns a condition that holds as long as this holder has the lock. A transaction with it has
      * no effect after the lock was lost.
      */
-    public Compare stillHeld() {
-      return front.place().stillTaken();
-    }
+    public abstract Compare stillHeld();
 
     /** Returns false once the lock is released or {@linkplain #onLost lost}. */
-    public boolean isHeld() {
-      return front.tenure().isHeld();
-    }
+    public abstract boolean isHeld();
   }
 
   /**
@@ -71,9 +61,7 @@ public final class Lock {
    * @throws IllegalArgumentException if the TTL is not positive, or too long for a lease
    */
   @CheckReturnValue
-  public Lock withTtl(Duration ttl) {
-    return new Lock(queue.withTtl(ttl));
-  }
+  public abstract Lock withTtl(Duration ttl);
 
   /**
    * Waits for the lock, on a lease that no other holder uses meanwhile. Its TTL is 60 seconds, or
@@ -82,18 +70,14 @@ public final class Lock {
    *
    * @throws RefusedException if the lease ends, or the key in the queue is deleted, while waiting
    */
-  public Held acquire() {
-    return new Held(queue.awaitFront(Bytes.EMPTY, Long.MAX_VALUE).orElseThrow());
-  }
+  public abstract Held acquire();
 
   /**
    * Waits for the lock, on a lease of the caller. The lock is lost when the lease ends.
    *
    * @throws RefusedException if the lease ends, or the key in the queue is deleted, while waiting
    */
-  public Held acquire(Lease lease) {
-    return new Held(queue.awaitFront(lease, Bytes.EMPTY, Long.MAX_VALUE).orElseThrow());
-  }
+  public abstract Held acquire(Lease lease);
 
   /**
    * Waits for the lock for a limited time, on a lease as {@link #acquire()} does.
@@ -102,9 +86,7 @@ public final class Lock {
    * @return empty if the time has passed
    * @throws RefusedException if the lease ends, or the key in the queue is deleted, while waiting
    */
-  public Optional<Held> tryAcquire(Duration timeout) {
-    return queue.awaitFront(Bytes.EMPTY, Arguments.timeoutNanos(timeout)).map(Held::new);
-  }
+  public abstract Optional<Held> tryAcquire(Duration timeout);
 
   /**
    * Waits for the lock for a limited time, on a lease of the caller.
@@ -113,7 +95,5 @@ public final class Lock {
    * @return empty if the time has passed
    * @throws RefusedException if the lease ends, or the key in the queue is deleted, while waiting
    */
-  public Optional<Held> tryAcquire(Lease lease, Duration timeout) {
-    return queue.awaitFront(lease, Bytes.EMPTY, Arguments.timeoutNanos(timeout)).map(Held::new);
-  }
+  public abstract Optional<Held> tryAcquire(Lease lease, Duration timeout);
 }

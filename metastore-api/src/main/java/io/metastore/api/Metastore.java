@@ -5,6 +5,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
+import io.metastore.api.host.Arguments;
 import io.metastore.api.host.CheckReturnValue;
 import java.net.URI;
 import java.nio.file.Path;
@@ -161,16 +162,12 @@ public interface Metastore extends AutoCloseable {
   /**
    * Returns a watch at once, which waits for the store however long the store is down. Without a
    * start revision, the watch misses the writes before it has reached the store. Until then its
-   * {@link Watch#revision()} is 0. The default implementation calls {@link #watch(WatchOptions)}.
+   * {@link Watch#revision()} is 0.
    */
-  default Watch watchWhenAvailable(WatchOptions options) {
-    return watch(options);
-  }
+  Watch watchWhenAvailable(WatchOptions options);
 
   /** Like {@link #watchWhenAvailable(WatchOptions)}, with a listener on a thread of its own. */
-  default ListeningWatch watchWhenAvailable(WatchOptions options, WatchListener listener) {
-    return ListeningWatch.start(this::watchWhenAvailable, options, listener);
-  }
+  ListeningWatch watchWhenAvailable(WatchOptions options, WatchListener listener);
 
   /**
    * Creates a lease and renews it in the background until it is closed.
@@ -191,25 +188,17 @@ public interface Metastore extends AutoCloseable {
   /** Ends a lease of any client, and deletes its keys. Returns false if there is no such lease. */
   boolean revokeLease(long id);
 
-  /**
-   * Renews any lease once, and returns its TTL; empty if there is no such lease.
-   *
-   * @throws RefusedException with {@link ErrorCode#NOT_CAPABLE} if an implementation lacks this
-   */
-  default Optional<Duration> renewLease(long id) {
-    throw new RefusedException(ErrorCode.NOT_CAPABLE, getClass().getName() + " lacks renewLease()");
-  }
+  /** Renews any lease once, and returns its TTL; empty if there is no such lease. */
+  Optional<Duration> renewLease(long id);
 
   /**
    * Returns when and by whom keys were changed, by revision. A revision is left out if it changed
    * none of the keys, is compacted, or has an unknown origin. The caller must be allowed to read
    * the keys.
    *
-   * @throws RefusedException with {@link ErrorCode#NOT_CAPABLE} from etcd and releases before 0.2.0
+   * @throws RefusedException with {@link ErrorCode#NOT_CAPABLE} from etcd
    */
-  default Map<Long, RevisionOrigin> origins(Keys keys, List<Long> revisions) {
-    throw new RefusedException(ErrorCode.NOT_CAPABLE, getClass().getName() + " lacks origins()");
-  }
+  Map<Long, RevisionOrigin> origins(Keys keys, List<Long> revisions);
 
   /**
    * Returns the last revision that was made at or before a time.
@@ -218,9 +207,7 @@ public interface Metastore extends AutoCloseable {
    *     the message has; with {@link ErrorCode#FUTURE_REV} if the time, or that of the next
    *     revision, is in the future; with {@link ErrorCode#NOT_CAPABLE} if no revision has a time
    */
-  default long revisionAt(Instant time) {
-    throw new RefusedException(ErrorCode.NOT_CAPABLE, getClass().getName() + " lacks revisionAt()");
-  }
+  long revisionAt(Instant time);
 
   /**
    * Discards the history before a revision. Reads and watches from that revision on still work.
@@ -246,9 +233,7 @@ public interface Metastore extends AutoCloseable {
   List<URI> endpoints();
 
   /** Returns true if this store is a replica in this JVM. Its caches open without a leader. */
-  default boolean isLocalCopy() {
-    return false;
-  }
+  boolean isLocalCopy();
 
   /**
    * Returns the failure that stopped the store, for example a {@link
@@ -279,18 +264,11 @@ public interface Metastore extends AutoCloseable {
 
   /**
    * Returns the operations on the cluster: members, leadership, snapshots, alarms, users and roles.
-   *
-   * @throws RefusedException with {@link ErrorCode#NOT_CAPABLE} if an implementation lacks them
    */
-  default Administration admin() {
-    throw new RefusedException(
-        ErrorCode.NOT_CAPABLE, getClass().getName() + " does not implement admin()");
-  }
+  Administration admin();
 
   /** Returns the calls on keys as futures, for callers that must not block. */
-  default AsyncMetastore async() {
-    return new ThreadPerCall(this);
-  }
+  AsyncMetastore async();
 
   /** Reads one key; empty if it does not exist. */
   default Optional<KeyValue> get(Bytes key) {
@@ -328,9 +306,7 @@ public interface Metastore extends AutoCloseable {
   }
 
   /** Starts a watch that passes its changes to a listener, on a thread of its own. */
-  default ListeningWatch watch(WatchOptions options, WatchListener listener) {
-    return ListeningWatch.start(this::watch, options, listener);
-  }
+  ListeningWatch watch(WatchOptions options, WatchListener listener);
 
   /** Passes the changes of these keys from now on to a listener, on a thread of its own. */
   default ListeningWatch watch(Keys keys, WatchListener listener) {
@@ -344,48 +320,32 @@ public interface Metastore extends AutoCloseable {
    * store.
    */
   @CheckReturnValue
-  default Metastore namespace(String prefix) {
-    return Namespace.of(this, prefix);
-  }
+  Metastore namespace(String prefix);
 
   /** Returns the lock with this name, for which etcd's clients can compete too. */
-  default Lock lock(String name) {
-    return new Lock(this, name);
-  }
+  Lock lock(String name);
 
   /** Returns the read-write lock with this name, which must not be empty. */
-  default FairReadWriteLock readWriteLock(String name) {
-    return FairReadWriteLock.of(this, name);
-  }
+  FairReadWriteLock readWriteLock(String name);
 
   /** Returns the barrier with this name, which must not be empty, for 1 to 128 parties. */
-  default Barrier barrier(String name, int parties) {
-    return Barrier.of(this, name, parties);
-  }
+  Barrier barrier(String name, int parties);
 
   /** Returns the election with this name, in which etcd's clients can take part too. */
-  default Election election(String name) {
-    return new Election(this, name);
-  }
+  Election election(String name);
 
   /** Returns the semaphore with this name, which must not be empty, for 1 or more permits. */
-  default FairSemaphore semaphore(String name, int permits) {
-    return FairSemaphore.of(this, name, permits);
-  }
+  FairSemaphore semaphore(String name, int permits);
 
   /** Returns the counter in this key, which must not be empty. */
-  default SharedCounter counter(String key) {
-    return new SharedCounter(this, key);
-  }
+  SharedCounter counter(String key);
 
   /** Returns the registry of live instances with this name, which must not be empty. */
-  default InstanceRegistry registry(String name) {
-    return new InstanceRegistry(this, name);
-  }
+  InstanceRegistry registry(String name);
 
   /** Reads the keys with a prefix into a cache that follows the store until it is closed. */
   default PrefixCache cache(String prefix) {
-    return cache(Keys.prefix(Arguments.present(prefix, "prefix")), PrefixCache.STALENESS);
+    return cache(Keys.prefix(Arguments.present(prefix, "prefix")), Duration.ofSeconds(10));
   }
 
   /**
@@ -394,9 +354,7 @@ public interface Metastore extends AutoCloseable {
    * @param staleness limit for {@link PrefixCache#isInTouch()}, at least 100 ms. Four times in this
    *     time, the cache asks the store to scan the keys
    */
-  default PrefixCache cache(Keys keys, Duration staleness) {
-    return new PrefixCache(this, keys, staleness);
-  }
+  PrefixCache cache(Keys keys, Duration staleness);
 
   /**
    * Changes a value by compare-and-set, and tries again if another write came first. The key keeps
@@ -408,16 +366,10 @@ public interface Metastore extends AutoCloseable {
    * @throws UnknownOutcomeException if the change has taken effect once or not at all
    * @throws UnavailableException if the change has not taken effect, also after 1000 lost races
    */
-  default KeyValue update(Bytes key, Function<Optional<Bytes>, Bytes> change) {
-    return UpdateLoop.run(this, key, change);
-  }
+  KeyValue update(Bytes key, Function<Optional<Bytes>, Bytes> change);
 
   /** Changes a text by compare-and-set; see {@link #update(Bytes, Function)}. */
-  default KeyValue update(String key, Function<Optional<String>, String> change) {
-    Arguments.present(change, "change");
-    Bytes bytes = Bytes.of(Arguments.present(key, "key"));
-    return update(bytes, old -> Bytes.of(UpdateLoop.result(change.apply(old.map(Bytes::utf8)))));
-  }
+  KeyValue update(String key, Function<Optional<String>, String> change);
 
   /**
    * Writes a key that the store deletes after a time, whether or not this program still runs. The
@@ -428,9 +380,7 @@ public interface Metastore extends AutoCloseable {
    *     when the leader changes, except in etcd. It stands still while there is no leader
    * @throws IllegalArgumentException if the TTL is not positive, or the put has a lease
    */
-  default PutResult put(Put put, Duration ttl) {
-    return ExpiringPut.run(this, put, ttl);
-  }
+  PutResult put(Put put, Duration ttl);
 
   /** Writes a key that the store deletes after a time; see {@link #put(Put, Duration)}. */
   default PutResult put(String key, String value, Duration ttl) {
@@ -438,14 +388,11 @@ public interface Metastore extends AutoCloseable {
   }
 
   /**
-   * Creates a lease that nobody renews, and returns its id. The default implementation ignores the
-   * requested id, and closes a {@link #lease} after its TTL.
+   * Creates a lease that nobody renews, and returns its id.
    *
    * @param id the id to request; 0 lets the store choose
    * @param ttl as for {@link #lease}
    * @throws RefusedException with {@link ErrorCode#LEASE_EXIST} if the id is in use
    */
-  default long grantLease(long id, Duration ttl) {
-    return ExpiringPut.closedAfterTtl(lease(ttl));
-  }
+  long grantLease(long id, Duration ttl);
 }

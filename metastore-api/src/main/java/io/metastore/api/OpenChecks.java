@@ -1,5 +1,6 @@
 package io.metastore.api;
 
+import io.metastore.api.host.Arguments;
 import java.time.Duration;
 import java.util.Objects;
 

@@ -4,6 +4,7 @@ import static io.metastore.api.OptionsDraft.heap;
 import static java.util.Objects.requireNonNull;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.host.Arguments;
 import io.metastore.api.host.CheckReturnValue;
 import io.metastore.api.memory.MemoryBudget;
 import java.net.InetSocketAddress;
@@ -39,8 +40,7 @@ public record OpenOptions(
     Duration requestTimeout,
     Maintenance maintenance,
     long memoryBytes,
-    int keyBytesMax)
-    implements FormerOpenOptions {
+    int keyBytesMax) {
   /** Copies the settings. A number or time out of range is an IllegalArgumentException. */
   public OpenOptions {
     requireNonNull(directory, "directory");
@@ -130,8 +130,7 @@ public record OpenOptions(
       Elections elections,
       Optional<Tls> tls,
       String peerTransport,
-      Bootstrap bootstrap)
-      implements FormerMember {
+      Bootstrap bootstrap) {
     /** Copies the map. */
     public Member {
       requireNonNull(name, "name");
@@ -168,21 +167,6 @@ public record OpenOptions(
         Elections elections,
         Optional<Tls> tls) {
       this(name, peerUrl, peerListen, initialCluster, clusterToken, elections, tls, "builtin");
-    }
-
-    /**
-     * @deprecated use the constructor with the components
-     */
-    @Deprecated
-    public Member(
-        String name,
-        URI url,
-        InetSocketAddress listen,
-        Map<String, List<URI>> cluster,
-        String token,
-        Duration heartbeat,
-        Duration election) {
-      this(name, url, listen, cluster, token, new Elections(heartbeat, election), Optional.empty());
     }
 
     /**
@@ -365,37 +349,7 @@ public record OpenOptions(
   }
 
   /** Returns these options with other limits of the store's size. */
-  @Override
   public OpenOptions withMaintenance(Maintenance other) {
     return OptionsDraft.edit(this, draft -> draft.maintenance = other);
-  }
-
-  /**
-   * @deprecated use the constructor with the components
-   */
-  @Deprecated
-  public OpenOptions(
-      Optional<Path> directory,
-      String storage,
-      Map<String, String> settings,
-      Member member,
-      Optional<InetSocketAddress> clients,
-      Duration timeout,
-      Upkeep upkeep) {
-    this(directory, storage, settings, member, clients, timeout, FormerOpenOptions.current(upkeep));
-  }
-
-  /**
-   * @deprecated use {@link Maintenance}
-   */
-  @Deprecated
-  public record Upkeep(Duration history, long revisions, long quotaBytes, boolean recovers) {
-    public Upkeep {
-      Maintenance unused = new Maintenance(history, revisions, quotaBytes, recovers); // checks them
-    }
-
-    public static Upkeep none() {
-      return inMemory().upkeep();
-    }
   }
 }

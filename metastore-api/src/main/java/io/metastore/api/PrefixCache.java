@@ -1,11 +1,11 @@
 package io.metastore.api;
 
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.host.Arguments;
 import java.time.Duration;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Copy of some keys in this JVM that follows the store. Reads need no call to the store.
@@ -27,19 +27,10 @@ import java.util.concurrent.TimeUnit;
  * <p>All entries are held in memory. The cache has one thread, which ends when the cache or the
  * store is closed. Reads return the last state afterwards. Thread-safe.
  */
-public final class PrefixCache implements AutoCloseable {
-  /** Default of the limit for {@link #isInTouch()}. */
-  static final Duration STALENESS = Duration.ofSeconds(10);
+public abstract class PrefixCache implements AutoCloseable {
 
-  private static final Duration STALENESS_MIN = Duration.ofMillis(100);
-
-  /** Time for the watch to deliver a revision before a waiting caller asks the store. */
-  private static final long WAIT_FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
-  private static final long WAIT_MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  /** Longest timeout of a probe by a waiting caller, who may wait for ever. */
-  private static final long PROBE_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
+  /** For MetaStore's own implementation. */
+  protected PrefixCache() {}
 
   /**
    * State of a cache at one revision.
@@ -86,56 +77,26 @@ public final class PrefixCache implements AutoCloseable {
     default void contactChanged(boolean inTouch) {}
   }
 
-  private final Metastore store;
-  private final Keys keys;
-  private final CacheContents contents = new CacheContents();
-  private final CacheListeners listeners = new CacheListeners();
-  private final CacheFeed feed;
-  private final Thread thread;
-
-  PrefixCache(Metastore store, Keys keys, Duration staleness) {
-    if (Arguments.present(staleness, "staleness").compareTo(STALENESS_MIN) < 0) {
-      throw new IllegalArgumentException(
-          "staleness must be at least " + STALENESS_MIN.toMillis() + " ms: " + staleness);
-    }
-    this.store = store;
-    this.keys = Arguments.present(keys, "keys");
-    long stalenessNanos = Arguments.limited(staleness, "staleness").toNanos();
-    feed = new CacheFeed(store, keys, stalenessNanos, contents, listeners);
-    feed.begin();
-    thread = Background.startRestarting("cache", feed::run);
-  }
+  /** Returns the entry of a whole key, prefix included; empty if the cache has none. */
+  public abstract Optional<KeyValue> get(Bytes key);
 
   /** Returns the entry of a whole key, prefix included; empty if the cache has none. */
-  public Optional<KeyValue> get(Bytes key) {
-    return contents.get(Arguments.present(key, "key"));
-  }
-
-  /** Returns the entry of a whole key, prefix included; empty if the cache has none. */
-  public Optional<KeyValue> get(String key) {
-    return get(Bytes.of(Arguments.present(key, "key")));
-  }
+  public abstract Optional<KeyValue> get(String key);
 
   /**
    * Returns the entries whose whole keys begin with a prefix, at one revision and in key order.
    * Unlike {@link #snapshot()}, it copies no other entries.
    */
-  public List<KeyValue> entries(String prefix) {
-    return contents.entries(Bytes.of(Arguments.present(prefix, "prefix")));
-  }
+  public abstract List<KeyValue> entries(String prefix);
 
   /**
    * Returns all entries at one revision. Use it to read keys that belong together. The first call
    * after a change copies the map, but no keys or values.
    */
-  public Snapshot snapshot() {
-    return contents.snapshot();
-  }
+  public abstract Snapshot snapshot();
 
   /** Returns the revision of the cache. Writes of other keys need not advance it. */
-  public long revision() {
-    return contents.mark().revision();
-  }
+  public abstract long revision();
 
   /**
    * Waits until the cache has reached a revision, for example that of the caller's own write. The
@@ -148,73 +109,33 @@ public final class PrefixCache implements AutoCloseable {
    * @throws InterruptedException if the calling thread is interrupted
    * @throws IllegalArgumentException if the revision is negative
    */
-  public boolean awaitRevision(long revision, Duration timeout) throws InterruptedException {
-    if (revision < 0) {
-      throw new IllegalArgumentException("revision must not be negative: " + revision);
-    }
-    long nanos = Arguments.timeoutNanos(timeout);
-    long start = System.nanoTime();
-    long wait = Math.min(WAIT_FIRST_NANOS, nanos / 2);
-    while (!contents.await(revision, Math.min(wait, nanos - (System.nanoTime() - start)))) {
-      long left = nanos - (System.nanoTime() - start);
-      if (left <= 0 || feed.isStopped()) {
-        return false;
-      }
-      skipAhead(revision, Math.min(left, PROBE_MAX_NANOS));
-      wait = Math.clamp(2 * wait, WAIT_FIRST_NANOS, WAIT_MAX_NANOS);
-    }
-    return true;
-  }
-
-  private void skipAhead(long wanted, long nanos) {
-    try {
-      CacheProbe now = CacheProbe.of(store.withTimeout(Duration.ofNanos(nanos)), keys, contents);
-      if (now.same() && now.revision() >= wanted) {
-        contents.skip(now.mark(), now.revision());
-      }
-    } catch (MetastoreException e) {
-      // The caller waits on. The cache's own probes record the cause for failure().
-    }
-  }
+  public abstract boolean awaitRevision(long revision, Duration timeout)
+      throws InterruptedException;
 
   /**
    * Returns true if the cache is known to have every change that is older than its staleness limit,
    * by default 10 seconds. Returns false during a longer outage, while the cache lags that far
    * behind, and after it was closed.
    */
-  public boolean isInTouch() {
-    return feed.isInTouch();
-  }
+  public abstract boolean isInTouch();
 
   /** Returns the last failure of a call while the cache is out of touch; otherwise empty. */
-  public Optional<MetastoreException> failure() {
-    return feed.failure();
-  }
+  public abstract Optional<MetastoreException> failure();
 
   /**
    * Adds a listener. It first gets all present entries as one {@linkplain Change#listed() listed}
    * change, on the calling thread, even if there are none. Later changes come on the cache's
    * thread.
    */
-  public void addListener(Listener listener) {
-    listeners.add(Arguments.present(listener, "listener"), contents);
-  }
+  public abstract void addListener(Listener listener);
 
   /** Removes a listener, if it was added. It may still get a change that is being delivered. */
-  public void removeListener(Listener listener) {
-    listeners.remove(Arguments.present(listener, "listener"));
-  }
+  public abstract void removeListener(Listener listener);
 
   /**
    * Stops following the store. A listener that is running on the cache's thread is interrupted,
    * unless it is the caller. Closing twice is harmless.
    */
   @Override
-  public void close() {
-    listeners.close();
-    feed.stop();
-    if (!thread.equals(Thread.currentThread())) {
-      thread.interrupt();
-    }
-  }
+  public abstract void close();
 }

@@ -2,6 +2,7 @@ package io.metastore.api;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.host.Causes;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.Optional;
@@ -81,7 +82,6 @@ final class Providers {
   private static <T> T find(Class<T> service, Predicate<String> preferred, String module) {
     try {
       return load(service, preferred)
-          .or(() -> load(FormerProviders.of(service), preferred))
           .orElseThrow(
               () ->
                   new RefusedException(

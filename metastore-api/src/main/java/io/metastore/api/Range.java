@@ -24,7 +24,7 @@ public record Range(
     Fetch fetch,
     Consistency consistency,
     Filter filter)
-    implements Operation, FormerRange {
+    implements Operation {
   /** Parts of an entry that a range returns. */
   public enum Fetch {
     /** Keys with their values. */
@@ -166,23 +166,5 @@ public record Range(
   public Range createdIn(Revisions revisions) {
     return new Range(
         keys, limit, revision, sort, fetch, consistency, new Filter(filter.modified(), revisions));
-  }
-
-  /**
-   * Creates it as earlier releases did.
-   *
-   * @deprecated use the constructor with the components
-   */
-  @Deprecated
-  public Range(
-      Keys keys,
-      long limit,
-      long revision,
-      Sort sort,
-      Fetch fetch,
-      Consistency consistency,
-      Revisions modified,
-      Revisions created) {
-    this(keys, limit, revision, sort, fetch, consistency, new Filter(modified, created));
   }
 }

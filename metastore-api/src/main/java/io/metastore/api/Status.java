@@ -11,8 +11,7 @@ import java.util.List;
  * @param sizes size of the member's store
  * @param errors problems of the member as text: raised alarms, a missing leader
  */
-public record Status(Member member, long revision, Raft raft, Sizes sizes, List<String> errors)
-    implements FormerStatus {
+public record Status(Member member, long revision, Raft raft, Sizes sizes, List<String> errors) {
   /** Copies the list. */
   public Status {
     errors = List.copyOf(errors);
@@ -45,31 +44,4 @@ public record Status(Member member, long revision, Raft raft, Sizes sizes, List<
    * @param inUseBytes the part of {@code totalBytes} that holds data
    */
   public record Sizes(long totalBytes, long inUseBytes) {}
-
-  /**
-   * Creates it as earlier releases did.
-   *
-   * @deprecated use the constructor with the components
-   */
-  @Deprecated
-  public Status(
-      String version,
-      long clusterId,
-      long memberId,
-      long leaderId,
-      long revision,
-      long raftTerm,
-      long raftIndex,
-      long raftAppliedIndex,
-      long sizeBytes,
-      long sizeInUseBytes,
-      boolean learner,
-      List<String> errors) {
-    this(
-        new Member(memberId, clusterId, version, learner),
-        revision,
-        new Raft(leaderId, raftTerm, raftIndex, raftAppliedIndex),
-        new Sizes(sizeBytes, sizeInUseBytes),
-        errors);
-  }
 }

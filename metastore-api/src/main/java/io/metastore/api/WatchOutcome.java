@@ -21,15 +21,5 @@ public sealed interface WatchOutcome {
    *
    * @param cause the failure
    */
-  record Failed(MetastoreException cause) implements WatchOutcome, FormerFailed {
-    /**
-     * Creates it as earlier releases did.
-     *
-     * @deprecated use the constructor with the components
-     */
-    @Deprecated
-    public Failed(io.metastore.api.MetastoreException cause) {
-      this((MetastoreException) cause);
-    }
-  }
+  record Failed(MetastoreException cause) implements WatchOutcome {}
 }

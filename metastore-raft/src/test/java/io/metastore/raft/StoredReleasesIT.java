@@ -82,7 +82,7 @@ final class StoredReleasesIT {
             usual.advertisePeerUrls(),
             usual.advertiseClientUrls(),
             usual.security(),
-            new RaftLogOptions(directory, true, false));
+            new RaftLogOptions(directory, true, "builtin"));
     return Nodes.with(options, member, options.maintenance());
   }
 

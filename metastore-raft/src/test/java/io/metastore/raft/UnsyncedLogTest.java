@@ -26,7 +26,7 @@ final class UnsyncedLogTest {
             synced.advertisePeerUrls(),
             synced.advertiseClientUrls(),
             synced.security(),
-            new RaftLogOptions(Optional.empty(), false, false));
+            new RaftLogOptions(Optional.empty(), false, "builtin"));
     NodeOptions options = Nodes.with(usual, unsynced, usual.maintenance());
     try (Node node = Nodes.startReady(options)) {
       assertEquals(2, Nodes.put(node, "key", "value"));

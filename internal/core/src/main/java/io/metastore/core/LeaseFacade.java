@@ -200,7 +200,7 @@ final class LeaseFacade {
   private LeaseTimeToLiveResponse describe(LeaseTimeToLiveRequest request, long secondsLeft) {
     LeaseTimeToLiveResponse.Builder response = unknown(request);
     try (PublishedView view = caller.views().acquire();
-        Reservation memory = replies.limits().messages().reservation()) {
+        Reservation memory = new Reservation(replies.limits().messages())) {
       Optional<LeaseRecord> lease = LeaseTable.find(view.view(), request.getID());
       if (lease.isEmpty()) {
         // The lease was revoked after the leader answered.

@@ -3,16 +3,21 @@ package io.metastore.junit;
 import io.metastore.api.Metastore;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
-import io.metastore.api.host.RecipeHost;
+import io.metastore.api.recipe.Namespace;
+import io.metastore.api.recipe.RecipeHost;
+import io.metastore.api.recipe.RecipeStore;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Gate in front of a store, which holds back calls while it is shut. Thread-safe. */
 final class CallGate {
+  private static final Set<String> UNGATED = Set.of("close", "recipeSlot", "timeout");
+
   // The gate is open when the latch's count is 0.
   private final AtomicReference<CountDownLatch> gate = new AtomicReference<>(new CountDownLatch(0));
 
@@ -31,19 +36,20 @@ final class CallGate {
     return (Metastore)
         Proxy.newProxyInstance(
             CallGate.class.getClassLoader(),
-            store instanceof RecipeHost
-                ? new Class<?>[] {Metastore.class, RecipeHost.class}
-                : new Class<?>[] {Metastore.class},
+            new Class<?>[] {RecipeStore.class},
             (proxy, method, arguments) -> call(store, proxy, method, arguments));
   }
 
   private Object call(Metastore store, Object proxy, Method method, Object[] arguments)
       throws Throwable {
+    // Recipes and namespaces keep the store that has made them, which must be the guarded one.
+    if (method.getName().equals("namespace")) {
+      return Namespace.of((RecipeHost) proxy, (String) arguments[0]);
+    }
     if (store.getClass().getMethod(method.getName(), method.getParameterTypes()).isDefault()) {
-      // Recipes and namespaces keep the store that has made them, which must be the guarded one.
       return InvocationHandler.invokeDefault(proxy, method, arguments);
     }
-    if (!method.getName().equals("close") && method.getDeclaringClass() != RecipeHost.class) {
+    if (!UNGATED.contains(method.getName())) {
       await();
     }
     try {

@@ -1,7 +1,7 @@
 package io.metastore.spring;
 
 import io.metastore.api.Metastore;
-import io.metastore.api.host.RecipeHost;
+import io.metastore.api.recipe.RecipeHost;
 import io.metastore.spring.lock.LeaderLocks;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;

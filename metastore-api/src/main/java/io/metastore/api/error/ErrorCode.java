@@ -12,8 +12,7 @@ import java.util.stream.Collectors;
  * {@link #REQUEST_TOO_MANY_REQUESTS} have {@link Status#UNKNOWN} because etcd loses their status on
  * the way to the client ({@code api/v3rpc/util.go}).
  */
-@SuppressWarnings("deprecation") // the supertype serves programs of earlier releases
-public enum ErrorCode implements io.metastore.api.ErrorCode {
+public enum ErrorCode {
   /** The request has no key. */
   EMPTY_KEY(Status.INVALID_ARGUMENT, "key is not provided"),
   /** A put keeps the value or the lease of its key, but the key does not exist. */
@@ -202,7 +201,7 @@ public enum ErrorCode implements io.metastore.api.ErrorCode {
   OTHER(Status.UNKNOWN, "unknown failure");
 
   /** gRPC status by its canonical name. */
-  public enum Status implements io.metastore.api.ErrorCode.Status {
+  public enum Status {
     /** Success. */
     OK(0),
     /** The caller cancelled the request. */
@@ -245,7 +244,6 @@ public enum ErrorCode implements io.metastore.api.ErrorCode {
     }
 
     /** Returns the number of the status on the wire, 0 to 16. */
-    @Override
     public int value() {
       return value;
     }
@@ -279,13 +277,11 @@ public enum ErrorCode implements io.metastore.api.ErrorCode {
   }
 
   /** Returns the gRPC status. */
-  @Override
   public Status status() {
     return status;
   }
 
   /** Returns the complete text on the wire, spelled as in etcd. */
-  @Override
   public String text() {
     return text;
   }

@@ -6,18 +6,14 @@ package io.metastore.api.error;
  *
  * <p>The stack trace of a failed blocking call is that of the thread that made the call.
  */
-@SuppressWarnings("deprecation") // the supertype serves programs of earlier releases
-public abstract sealed class MetastoreException extends io.metastore.api.MetastoreException
-    permits io.metastore.api.RefusedException,
-        io.metastore.api.UnavailableException,
-        io.metastore.api.UnknownOutcomeException {
+public abstract sealed class MetastoreException extends RuntimeException
+    permits RefusedException, UnavailableException, UnknownOutcomeException {
   private static final long serialVersionUID = 1L;
 
   /** Reason of the failure. */
   private final ErrorCode code;
 
-  /** Creates a failure of one of the three subclasses. */
-  protected MetastoreException(ErrorCode code, String message) {
+  MetastoreException(ErrorCode code, String message) {
     super(message);
     this.code = code;
   }
@@ -63,11 +59,9 @@ public abstract sealed class MetastoreException extends io.metastore.api.Metasto
     String message = String.valueOf(getMessage());
     MetastoreException copy =
         switch (this) {
-          case io.metastore.api.RefusedException refused -> new RefusedException(code, message);
-          case io.metastore.api.UnavailableException away ->
-              new UnavailableException(code, message);
-          case io.metastore.api.UnknownOutcomeException unknown ->
-              new UnknownOutcomeException(code, message);
+          case RefusedException refused -> new RefusedException(code, message);
+          case UnavailableException away -> new UnavailableException(code, message);
+          case UnknownOutcomeException unknown -> new UnknownOutcomeException(code, message);
         };
     if (getCause() != null) {
       copy.initCause(getCause());
@@ -76,7 +70,6 @@ public abstract sealed class MetastoreException extends io.metastore.api.Metasto
   }
 
   /** Returns the reason of the failure. */
-  @Override
   public ErrorCode code() {
     return code;
   }

@@ -4,8 +4,7 @@ package io.metastore.api.error;
  * Failure of a request that was not done and that would fail again: it is wrong, or impossible in
  * the present state of the store.
  */
-@SuppressWarnings("deprecation") // the supertype serves programs of earlier releases
-public final class RefusedException extends io.metastore.api.RefusedException {
+public final class RefusedException extends MetastoreException {
   private static final long serialVersionUID = 1L;
 
   /**

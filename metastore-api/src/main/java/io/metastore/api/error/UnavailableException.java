@@ -5,8 +5,7 @@ package io.metastore.api.error;
  * may be repeated. Reads that fail because of the storage throw this exception too, with {@link
  * ErrorCode#OTHER} and a message that describes the failure.
  */
-@SuppressWarnings("deprecation") // the supertype serves programs of earlier releases
-public final class UnavailableException extends io.metastore.api.UnavailableException {
+public final class UnavailableException extends MetastoreException {
   private static final long serialVersionUID = 1L;
 
   /**

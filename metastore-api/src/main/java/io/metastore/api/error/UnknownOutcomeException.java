@@ -6,8 +6,7 @@ package io.metastore.api.error;
  * revisions can ensure that. Writes that fail because of the storage throw this exception too, with
  * {@link ErrorCode#OTHER} and a message that describes the failure.
  */
-@SuppressWarnings("deprecation") // the supertype serves programs of earlier releases
-public final class UnknownOutcomeException extends io.metastore.api.UnknownOutcomeException {
+public final class UnknownOutcomeException extends MetastoreException {
   private static final long serialVersionUID = 1L;
 
   /**

@@ -95,11 +95,6 @@ public final class MemoryPool {
     borrow(loan(after) - loan(after - moreBytes));
   }
 
-  /** Returns an empty reservation, which the caller must close. */
-  public Reservation reservation() {
-    return new Reservation(this);
-  }
-
   /** Returns the size of the largest reservation that fits. */
   public long reservationBytesMax() {
     return bytesMax - sparedBytes();

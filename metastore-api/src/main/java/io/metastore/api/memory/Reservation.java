@@ -21,7 +21,8 @@ public final class Reservation implements AutoCloseable {
   private final MemoryPool pool;
   private final AtomicLong held = new AtomicLong();
 
-  Reservation(MemoryPool pool) {
+  /** Creates an empty reservation, which the caller must close. */
+  public Reservation(MemoryPool pool) {
     this.pool = pool;
   }
 

@@ -49,7 +49,7 @@ final class MemoryBudgetTest {
     for (MemoryShare share : List.of(MemoryShare.REQUESTS, MemoryShare.MESSAGES)) {
       MemoryPool pool =
           new MemoryPool("", share.own(SMALLEST_SERVER_HEAP), 32 * MIB, MemoryPool.of(0));
-      assertTrue(pool.reservation().tryResize(6 * MIB), share::toString);
+      assertTrue(new Reservation(pool).tryResize(6 * MIB), share::toString);
     }
   }
 
@@ -99,14 +99,14 @@ final class MemoryBudgetTest {
   void largeReservationsLeaveRoomForSmallOnesAndTinyOnesAreFree() {
     common.add(common.bytesMax());
     MemoryPool messages = budget.pool(MemoryShare.MESSAGES);
-    Reservation large = messages.reservation();
+    Reservation large = new Reservation(messages);
     assertFalse(large.tryResize(6 * MIB));
     assertTrue(large.tryResize(5 * MIB));
     for (int i = 0; i < 16; i++) {
-      assertTrue(messages.reservation().tryResize(64 << 10));
+      assertTrue(new Reservation(messages).tryResize(64 << 10));
     }
-    assertFalse(messages.reservation().tryResize(4096));
-    assertTrue(messages.reservation().tryResize(4095));
+    assertFalse(new Reservation(messages).tryResize(4096));
+    assertTrue(new Reservation(messages).tryResize(4095));
     large.close();
     large.resize(MIB);
     large.close();

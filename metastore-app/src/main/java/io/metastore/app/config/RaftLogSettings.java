@@ -27,8 +27,6 @@ final class RaftLogSettings {
           "Acknowledge writes before they are on the disk. For tests only: a crash of the machine"
               + " loses data.");
 
-  static final Setting<Boolean> READ_LEASES = withoutEffect("read-leases");
-
   static final Setting<String> PEER_TRANSPORT =
       new Setting<>(
           "peer-transport",
@@ -39,10 +37,7 @@ final class RaftLogSettings {
           "Transport between the members: builtin, or grpc for that of Apache Ratis. All members"
               + " need the same.");
 
-  static final Setting<Boolean> READ_LEADER_LEASE = withoutEffect("read-leader-lease");
-
-  static final List<Setting<?>> ALL =
-      List.of(WAL_DIR, UNSAFE_NO_FSYNC, READ_LEASES, PEER_TRANSPORT, READ_LEADER_LEASE);
+  static final List<Setting<?>> ALL = List.of(WAL_DIR, UNSAFE_NO_FSYNC, PEER_TRANSPORT);
 
   /** Warning about a log that is not synced, for the start of the server. */
   static final String UNSAFE =
@@ -50,8 +45,4 @@ final class RaftLogSettings {
           + " acknowledged writes are lost, and this member may refuse to start";
 
   private RaftLogSettings() {}
-
-  private static Setting<Boolean> withoutEffect(String name) {
-    return Setting.offByDefault(name, CLUSTER, "Deprecated, without effect.");
-  }
 }

@@ -265,7 +265,6 @@ public record ServerConfig(
     return new RaftLogOptions(
         found.optional(RaftLogSettings.WAL_DIR).map(Resolution::absolute),
         !found.get(RaftLogSettings.UNSAFE_NO_FSYNC),
-        /* readLeases= */ false,
         found.get(RaftLogSettings.PEER_TRANSPORT));
   }
 
@@ -352,11 +351,6 @@ public record ServerConfig(
     if (found.get(RaftLogSettings.UNSAFE_NO_FSYNC)) {
       warnings.add(
           found.value(RaftLogSettings.UNSAFE_NO_FSYNC).spelled() + ": " + RaftLogSettings.UNSAFE);
-    }
-    for (var lease : List.of(RaftLogSettings.READ_LEASES, RaftLogSettings.READ_LEADER_LEASE)) {
-      if (found.get(lease)) {
-        warnings.add(found.value(lease).spelled() + " is deprecated and has no effect");
-      }
     }
     Value retention = found.value(Settings.AUTO_COMPACTION_RETENTION);
     if (found.get(Settings.AUTO_COMPACTION_MODE) == CompactionMode.REVISION

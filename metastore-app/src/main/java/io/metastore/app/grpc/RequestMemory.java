@@ -123,7 +123,7 @@ final class RequestMemory extends ServerStreamTracer implements AutoCloseable {
     private final AtomicLong charged = new AtomicLong();
 
     Part(MemoryPool pool, Holdings holdings) {
-      this.memory = pool.reservation();
+      this.memory = new Reservation(pool);
       this.holdings = holdings;
     }
 

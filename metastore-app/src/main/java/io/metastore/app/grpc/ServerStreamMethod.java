@@ -49,7 +49,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
 
   private final Opener<Q, R> opener;
   private final Predicate<R> last;
-  private final Reservation responseMemory = input.message().pool().reservation();
+  private final Reservation responseMemory = new Reservation(input.message().pool());
   // Only a list is timed, and finished at a stop. The other calls take long on purpose.
   private final boolean list = name.equals(KVGrpc.getRangeStreamMethod().getFullMethodName());
   private volatile @Nullable CallAudit audit; // set once, when the request is complete

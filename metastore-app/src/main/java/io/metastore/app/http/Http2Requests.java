@@ -80,8 +80,8 @@ final class Http2Requests extends Http2FrameListenerDecorator {
     this.servesGrpc = servesGrpc;
     this.firstCall = firstCall;
     this.updates = http2.connection().newKey();
-    this.bodyMemory = owner.input().reservation();
-    this.openMemory = owner.openRequests().reservation();
+    this.bodyMemory = new Reservation(owner.input());
+    this.openMemory = new Reservation(owner.openRequests());
   }
 
   /** Begins to take the requests of the connection. */

@@ -46,7 +46,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
   HttpConnection(HttpConnections owner) {
     this.owner = owner;
-    this.earlyMemory = owner.input().reservation();
+    this.earlyMemory = new Reservation(owner.input());
   }
 
   MemoryPool input() {

@@ -3,6 +3,7 @@ package io.metastore.app.http;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryPool;
 import io.metastore.api.memory.MemoryShare;
+import io.metastore.api.memory.Reservation;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
@@ -148,7 +149,7 @@ public final class HttpConnections {
             new HttpDecoderConfig()
                 .setMaxInitialLineLength(LINE_BYTES_MAX)
                 .setMaxHeaderSize(HEADER_BYTES_MAX)));
-    pipeline.addLast(new BodyAggregator(bodyBytesMax, input.reservation()));
+    pipeline.addLast(new BodyAggregator(bodyBytesMax, new Reservation(input)));
     // Keeps decoded requests back while an earlier request is processed.
     pipeline.addLast(new FlowControlHandler());
     pipeline.addLast(new HttpConnection(this));

@@ -63,7 +63,7 @@ public final class UnreadResponses {
     private final Flow flow;
     private final String method;
     private final @Nullable Outlet outlet;
-    private final Reservation reply = pool.reservation();
+    private final Reservation reply = new Reservation(pool);
     private volatile boolean repeatable; // set before the work starts
     // Neither is reset. The writer of used reads closed afterwards, and close does the reverse.
     private volatile boolean used;

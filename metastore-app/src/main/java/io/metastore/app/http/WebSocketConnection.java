@@ -62,7 +62,7 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
       String protocol,
       int messageBytesMax,
       HttpHeaders headers) {
-    WebSocketConnection socket = new WebSocketConnection(exchange, input.reservation());
+    WebSocketConnection socket = new WebSocketConnection(exchange, new Reservation(input));
     var unused =
         new WebSocketServerHandshaker13("", protocol, false, messageBytesMax)
             .handshake(
@@ -76,7 +76,7 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
                     EmptyHttpHeaders.INSTANCE),
                 headers,
                 pipeline.newPromise());
-    FrameAggregator frames = new FrameAggregator(messageBytesMax, input.reservation());
+    FrameAggregator frames = new FrameAggregator(messageBytesMax, new Reservation(input));
     pipeline.addBefore(
         pipeline.context(WebSocketFrameDecoder.class).name(), null, frames.byteCounter());
     pipeline.addBefore(pipeline.context(FlowControlHandler.class).name(), null, frames);

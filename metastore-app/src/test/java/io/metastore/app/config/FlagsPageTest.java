@@ -7,7 +7,6 @@ import io.metastore.app.config.value.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Generates the manual's tables of flags from the settings, and fails if the page differs. */
@@ -16,10 +15,6 @@ final class FlagsPageTest {
   private static final String UPDATE = "metastore.docs.update";
   private static final String MARKER =
       "<!-- FlagsPageTest generates the rest of this page from the settings in the code. -->\n";
-
-  /** Flags that a server accepts only because earlier releases had them. */
-  private static final List<Setting<?>> WITHOUT_EFFECT =
-      List.of(RaftLogSettings.READ_LEASES, RaftLogSettings.READ_LEADER_LEASE);
 
   @Test
   void pageHasEveryFlagWithItsDefault() throws IOException {
@@ -41,7 +36,7 @@ final class FlagsPageTest {
       text.append("\n## ").append(group.title());
       text.append("\n\n| flag | default | meaning |\n|---|---|---|\n");
       Settings.all().stream()
-          .filter(setting -> setting.group() == group && !WITHOUT_EFFECT.contains(setting))
+          .filter(setting -> setting.group() == group)
           .forEach(setting -> text.append(row(setting)));
     }
     return text.toString();

@@ -442,29 +442,11 @@ final class ServerConfigTest {
   }
 
   @Test
-  void readLeasesAreAcceptedWithAWarningAndNoEffect() throws Exception {
-    ServerConfig config = config(Map.of(), "read-leases=true");
-    assertEquals(RaftLogOptions.DEFAULT, config.engine().log());
-    assertEquals(
-        List.of("--read-leases=true is deprecated and has no effect"), config.remarks().warnings());
-  }
-
-  @Test
-  void leaderLeaseIsAcceptedWithAWarningAndNoEffect() throws Exception {
-    ServerConfig config = config(Map.of("METASTORE_READ_LEADER_LEASE", "true"));
-    assertEquals(RaftLogOptions.DEFAULT, config.engine().log());
-    assertEquals(
-        List.of("METASTORE_READ_LEADER_LEASE=true is deprecated and has no effect"),
-        config.remarks().warnings());
-    assertEquals(List.of(), config(Map.of(), "read-leader-lease=false").remarks().warnings());
-  }
-
-  @Test
   void unsafeLogIsWarnedOf() throws Exception {
     assertEquals(RaftLogOptions.DEFAULT, config(Map.of()).engine().log());
     ServerConfig config = config(Map.of("ETCD_UNSAFE_NO_FSYNC", "true"), "wal-dir=/w");
     assertEquals(
-        new RaftLogOptions(Optional.of(Path.of("/w")), false, false), config.engine().log());
+        new RaftLogOptions(Optional.of(Path.of("/w")), false, "builtin"), config.engine().log());
     assertEquals(
         List.of("ETCD_UNSAFE_NO_FSYNC=true: " + RaftLogSettings.UNSAFE),
         config.remarks().warnings());

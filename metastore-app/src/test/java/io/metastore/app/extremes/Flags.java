@@ -27,8 +27,7 @@ record Flags(int requestBytesMax, int keyBytesMax, int txnOpsMax, List<String> o
         KEY_BYTES.get(REQUEST_BYTES.indexOf(requestBytes)),
         decks.deal(deck + " operations", List.of(128, 1000, 10_000)),
         List.of(
-            // It has no effect. Without this draw, every seed would stand for other rounds.
-            "--read-leases=" + decks.either("read leases"),
+            "--quota-auto-disarm=" + decks.either("auto disarm"),
             "--proposal-queue-max=" + decks.deal("queue", List.of(100, 1_000_000)),
             "--max-concurrent-streams=" + decks.deal("streams", List.of(100, 10_000, 1 << 30)),
             "--quota-backend-bytes=" + decks.deal("quota", List.of(-1L, 2L << 30)),

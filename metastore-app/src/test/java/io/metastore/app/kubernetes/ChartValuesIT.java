@@ -88,7 +88,7 @@ class ChartValuesIT {
         settings:
           auto-compaction-retention: null
           quota-backend-bytes: 8589934592
-          read-leases: false
+          quota-auto-disarm: false
           storage-option: 'a: "b" # $(HOME) {{ c }}'
         """);
 
@@ -99,8 +99,8 @@ class ChartValuesIT {
     // Kubernetes turns two dollar signs into one.
     assertEquals(
         List.of(
+            "--quota-auto-disarm=false",
             "--quota-backend-bytes=8589934592",
-            "--read-leases=false",
             "--storage-option=a: \"b\" # $$(HOME) {{ c }}"),
         flags.subList(flags.size() - 3, flags.size()));
     assertTrue(flags.stream().noneMatch(flag -> flag.startsWith("--auto-compaction")));

@@ -88,15 +88,4 @@ public enum ClusterEntry {
   public boolean foundsProvisionally() {
     return idSource == IdSource.VERIFIED || idSource == IdSource.REQUESTED;
   }
-
-  /**
-   * Returns true if the member lets others add themselves.
-   *
-   * @deprecated use {@link #may} with {@link Right#ACCEPT_JOINS}
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public boolean isOfEmbedded() {
-    return may(Right.ACCEPT_JOINS);
-  }
 }

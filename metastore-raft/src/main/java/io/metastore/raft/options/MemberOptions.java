@@ -110,7 +110,6 @@ public record MemberOptions(
   }
 
   /** Returns the same options with another transport between members, by its name. */
-  @SuppressWarnings("deprecation") // copies the option without effect, too
   public MemberOptions withPeerTransport(String transport) {
     return new MemberOptions(
         name,
@@ -119,7 +118,7 @@ public record MemberOptions(
         advertisePeerUrls,
         advertiseClientUrls,
         security,
-        new RaftLogOptions(log.directory(), log.synced(), log.readLeases(), transport));
+        new RaftLogOptions(log.directory(), log.synced(), transport));
   }
 
   /** Returns the same options without a port for other members. */

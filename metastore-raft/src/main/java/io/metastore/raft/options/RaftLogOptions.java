@@ -10,27 +10,10 @@ import java.util.Optional;
  *     place that the log has already
  * @param synced false to acknowledge writes before they are on the disk. A crash of the machine
  *     then loses them
- * @param readLeases deprecated, without effect
  * @param peerTransport name of the transport between the members; all need the same
  */
-public record RaftLogOptions(
-    Optional<Path> directory, boolean synced, boolean readLeases, String peerTransport) {
+public record RaftLogOptions(Optional<Path> directory, boolean synced, String peerTransport) {
   /** Log in the data directory, with every write on the disk before it is acknowledged. */
-  public static final RaftLogOptions DEFAULT = new RaftLogOptions(Optional.empty(), true, false);
-
-  /** Creates options with the built-in transport. */
-  public RaftLogOptions(Optional<Path> directory, boolean synced, boolean readLeases) {
-    this(directory, synced, readLeases, "builtin");
-  }
-
-  /**
-   * Returns the value that was given.
-   *
-   * @deprecated It has no effect. A quorum confirms every linearizable read.
-   */
-  @Deprecated(since = "0.3.0")
-  @Override
-  public boolean readLeases() {
-    return readLeases;
-  }
+  public static final RaftLogOptions DEFAULT =
+      new RaftLogOptions(Optional.empty(), true, "builtin");
 }

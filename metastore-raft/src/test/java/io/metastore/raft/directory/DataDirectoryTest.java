@@ -88,7 +88,7 @@ final class DataDirectoryTest {
   }
 
   private static RaftLogOptions in(Path directory) {
-    return new RaftLogOptions(Optional.of(directory), true, true);
+    return new RaftLogOptions(Optional.of(directory), true, "builtin");
   }
 
   @Test

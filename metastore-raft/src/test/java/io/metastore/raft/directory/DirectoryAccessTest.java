@@ -82,7 +82,7 @@ final class DirectoryAccessTest {
     Path real = temp.toRealPath();
     Path data = real.resolve("it's data");
     Path wal = real.resolve("wal");
-    DataDirectory.open(data, new RaftLogOptions(Optional.of(wal), true, true), OWN).close();
+    DataDirectory.open(data, new RaftLogOptions(Optional.of(wal), true, "builtin"), OWN).close();
     Path store = chmod(Files.createDirectory(data.resolve("store")), "755");
     Path foreign = chmod(Files.createDirectory(data.resolve("notes")), "755");
     DirectoryAccess.closeToOthers(data);

@@ -34,7 +34,7 @@ final class DirectoryHeirTest {
   }
 
   private DataDirectory open() throws Exception {
-    var log = new RaftLogOptions(Optional.of(temp.resolve("wal")), true, true);
+    var log = new RaftLogOptions(Optional.of(temp.resolve("wal")), true, "builtin");
     return DataDirectory.open(temp.resolve("data"), log, OWN);
   }
 

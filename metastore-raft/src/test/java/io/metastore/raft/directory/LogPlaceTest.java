@@ -46,7 +46,7 @@ final class LogPlaceTest {
   }
 
   private DataDirectory open(String data, @Nullable String wal) throws StartException {
-    var log = new RaftLogOptions(Optional.ofNullable(wal).map(this::at), true, true);
+    var log = new RaftLogOptions(Optional.ofNullable(wal).map(this::at), true, "builtin");
     return DataDirectory.open(at(data), log, OWN);
   }
 
@@ -158,7 +158,7 @@ final class LogPlaceTest {
     Files.createSymbolicLink(at("wal-link"), Path.of("wal"));
     assertEquals("wal/2", start("data-link", "wal-link/../wal/."));
     Path here = Path.of("").toRealPath();
-    var log = new RaftLogOptions(Optional.of(here.relativize(at("wal"))), true, true);
+    var log = new RaftLogOptions(Optional.of(here.relativize(at("wal"))), true, "builtin");
     DataDirectory.open(here.relativize(at("data")), log, OWN).close();
     assertEquals(Optional.of(at("data")), LogOwner.recorded(at("wal/2")));
   }

@@ -95,7 +95,7 @@ final class MemberFilesTest {
   }
 
   private static RaftLogOptions in(Path directory) {
-    return new RaftLogOptions(Optional.of(directory), true, true);
+    return new RaftLogOptions(Optional.of(directory), true, "builtin");
   }
 
   @ParameterizedTest

@@ -24,7 +24,6 @@ final class ClusterEntryTest {
           JOIN_AS_LEARNER, REQUESTED, false,  true,          true,        false,           true
           REPLICA,         REQUESTED, false,  true,          true,        false,           false
           """)
-  @SuppressWarnings("deprecation")
   void eachWayDecidesAsItsRowSays(ClusterEntry way, IdSource ids, ArgumentsAccessor row) {
     assertEquals(ids, way.idSource());
     assertEquals(row.getBoolean(2), way.may(Right.FOUND));
@@ -36,6 +35,5 @@ final class ClusterEntryTest {
     ClusterOptions options = ClusterOptions.ofNew(Map.of(), "token").withEntry(way);
     assertEquals(row.getBoolean(2), !options.joining());
     assertEquals(row.getBoolean(4), options.enrols());
-    assertEquals(row.getBoolean(6), way.isOfEmbedded());
   }
 }

@@ -16,6 +16,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnavailableException;
+import io.metastore.api.recipe.RecipeStore;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -62,7 +63,7 @@ final class ElectionTest {
     return (Metastore)
         Proxy.newProxyInstance(
             Metastore.class.getClassLoader(),
-            new Class<?>[] {Metastore.class},
+            new Class<?>[] {RecipeStore.class},
             (proxy, method, arguments) -> {
               if (method.getName().equals("range") && rangeFails.getAndSet(false)) {
                 throw new UnavailableException(ErrorCode.NO_LEADER, "not now");
@@ -149,7 +150,7 @@ final class ElectionTest {
       for (Executable call : List.<Executable>of(leaders::hasNext, leaders::next)) {
         RefusedException thrown = assertThrows(RefusedException.class, call);
         assertEquals(cause.code(), thrown.code());
-        assertTrue(Arrays.toString(thrown.getStackTrace()).contains("Leaders.hasNext"));
+        assertTrue(Arrays.toString(thrown.getStackTrace()).contains("Succession.hasNext"));
       }
     }
   }

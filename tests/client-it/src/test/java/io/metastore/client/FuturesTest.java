@@ -16,6 +16,7 @@ import io.metastore.api.Range;
 import io.metastore.api.Txn;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.recipe.RecipeStore;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import io.metastore.testkit.network.Link;
@@ -159,7 +160,7 @@ final class FuturesTest {
             method.getName().equals("async")
                 ? InvocationHandler.invokeDefault(store, method, arguments)
                 : answer.join();
-    Class<?>[] type = {Metastore.class};
+    Class<?>[] type = {RecipeStore.class};
     AsyncMetastore async =
         ((Metastore) Proxy.newProxyInstance(Metastore.class.getClassLoader(), type, stalled))
             .async();

@@ -131,7 +131,7 @@ final class RecipeFailuresTest {
   }
 
   @Test
-  void keyWithATtlEndsOnAStoreThatRenewsAllLeases() {
+  void keyWithATtlEndsWithItsLease() {
     Await.answer("a put", () -> store.put("/k", "v", Duration.ofSeconds(1)));
     Await.until("the end", () -> real.get("/k").isEmpty() && real.leases().isEmpty());
   }

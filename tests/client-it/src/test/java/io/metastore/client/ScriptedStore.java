@@ -3,7 +3,10 @@ package io.metastore.client;
 import io.metastore.api.Metastore;
 import io.metastore.api.Txn;
 import io.metastore.api.TxnResult;
-import io.metastore.api.host.RecipeHost;
+import io.metastore.api.host.RecipeSlot;
+import io.metastore.api.recipe.Namespace;
+import io.metastore.api.recipe.RecipeHost;
+import io.metastore.api.recipe.RecipeStore;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -16,10 +19,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/**
- * Implementation of {@link Metastore} as a third party would have it: only the abstract methods,
- * over a real store. A test can replace single calls. Thread-safe.
- */
+/** Store whose basic calls go to a real store, unless a test replaces them. Thread-safe. */
 final class ScriptedStore {
   /** Replacement of one call, which may make the real call. */
   interface Step {
@@ -53,23 +53,30 @@ final class ScriptedStore {
     return steps.computeIfAbsent(method, name -> new ConcurrentLinkedQueue<>());
   }
 
+  /** Returns a store whose recipes are those of another program than the real store's. */
   Metastore store() {
-    return proxy(Metastore.class);
+    return proxy(new RecipeSlot(((RecipeHost) real).recipeSlot()::delay));
   }
 
   /** Returns a store whose recipes share their leases and writes with those of the real one. */
   Metastore host() {
-    return proxy(Metastore.class, RecipeHost.class);
+    return proxy(((RecipeHost) real).recipeSlot());
   }
 
-  private Metastore proxy(Class<?>... types) {
+  private Metastore proxy(RecipeSlot slot) {
     return (Metastore)
         Proxy.newProxyInstance(
             Metastore.class.getClassLoader(),
-            types,
+            new Class<?>[] {RecipeStore.class},
             (proxy, method, arguments) -> {
               if (method.isDefault()) {
                 return InvocationHandler.invokeDefault(proxy, method, arguments);
+              }
+              if (method.getName().equals("namespace")) {
+                return Namespace.of((RecipeHost) proxy, (String) arguments[0]);
+              }
+              if (method.getName().equals("recipeSlot")) {
+                return slot;
               }
               if (method.getName().equals("withTimeout")) {
                 return proxy;

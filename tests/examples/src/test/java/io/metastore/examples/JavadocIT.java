@@ -53,12 +53,7 @@ class JavadocIT {
     for (String folder : MODULES) {
       Path source = Path.of("../..", folder, "src/main/java");
       arguments.add("--module-source-path");
-      Path bridges = Path.of("../..", folder, "src/deprecated/java");
-      arguments.add(
-          module(folder)
-              + "="
-              + source
-              + (Files.exists(bridges) ? File.pathSeparator + bridges : ""));
+      arguments.add(module(folder) + "=" + source);
     }
     StringWriter output = new StringWriter();
     PrintWriter printer = new PrintWriter(output);
@@ -71,8 +66,6 @@ class JavadocIT {
             .results()
             .map(found -> found.group())
             .filter(line -> !COUNT.matcher(line).matches())
-            // The page hides the bridges, whose members need no comment.
-            .filter(line -> !line.matches(".*/src/deprecated/.*: warning: no comment"))
             .toList();
     assertEquals(List.of(), warnings);
     assertTrue(Files.exists(page.resolve("io.metastore.junit/module-summary.html")));

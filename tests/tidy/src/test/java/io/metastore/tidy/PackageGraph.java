@@ -19,27 +19,23 @@ import java.util.TreeSet;
  * @param uses the packages that each package uses, itself left out
  */
 record PackageGraph(SortedMap<String, SortedSet<String>> uses) {
+
   /** The graph of some sources; other packages are left out. */
   static PackageGraph of(Collection<JavaSource> sources) {
-    return of(sources, Set.of());
-  }
-
-  /** The same without the uses of some types, which are given by their qualified names. */
-  static PackageGraph of(Collection<JavaSource> sources, Set<String> ignored) {
     SortedMap<String, SortedSet<String>> uses = new TreeMap<>();
     sources.forEach(source -> uses.put(source.packageName(), new TreeSet<>()));
     Set<String> known = Set.copyOf(uses.keySet());
     for (JavaSource source : sources) {
       // Descriptions link to whatever a reader may want to see next.
       if (!source.path().endsWith("package-info.java") && !source.packageName().isEmpty()) {
-        uses.get(source.packageName()).addAll(used(source, known, ignored));
+        uses.get(source.packageName()).addAll(used(source, known));
       }
     }
     uses.remove("");
     return new PackageGraph(uses);
   }
 
-  private static Set<String> used(JavaSource source, Set<String> known, Set<String> ignored) {
+  private static Set<String> used(JavaSource source, Set<String> known) {
     Set<String> used = new TreeSet<>();
     new TreeScanner<Void, Void>() {
       @Override
@@ -47,10 +43,7 @@ record PackageGraph(SortedMap<String, SortedSet<String>> uses) {
         String owner = select.getExpression().toString();
         // A package's own name is a selection too, of one package from another.
         boolean type = Character.isUpperCase(select.getIdentifier().charAt(0));
-        if (type
-            && known.contains(owner)
-            && !owner.equals(source.packageName())
-            && !ignored.contains(select.toString())) {
+        if (type && known.contains(owner) && !owner.equals(source.packageName())) {
           used.add(owner);
         }
         return super.visitMemberSelect(select, null);

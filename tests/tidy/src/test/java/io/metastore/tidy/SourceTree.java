@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** The project's files, build output and version control left out. */
 record SourceTree(Path root, List<Path> files) {
@@ -34,16 +33,6 @@ record SourceTree(Path root, List<Path> files) {
     return matching(
         file ->
             !file.startsWith("examples") && file.toString().matches(".*/src/main/java/.*\\.java"));
-  }
-
-  /** Qualified names of the bridges for earlier releases, whose packages are given. */
-  Set<String> bridges() {
-    String folder = ".*/src/deprecated/java/";
-    return files.stream()
-        .map(Path::toString)
-        .filter(file -> file.matches(folder + ".*"))
-        .map(file -> file.replaceFirst(folder, "").replace(".java", "").replace('/', '.'))
-        .collect(Collectors.toSet());
   }
 
   /** Files, relative to the root, that {@code wanted} says yes to. */

@@ -83,9 +83,7 @@ class TidyTest {
   void packagesHaveNoCycles() {
     assertNone(
         "packages that need one another are one package: move the type that both need below them",
-        PackageGraph.of(sources, tree.bridges()).cycle().stream()
-            .map(cycle -> String.join(" > ", cycle))
-            .toList());
+        PackageGraph.of(sources).cycle().stream().map(cycle -> String.join(" > ", cycle)).toList());
   }
 
   @Test

@@ -3,11 +3,9 @@ package io.metastore.core.watch;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryBudget;
-import io.metastore.api.memory.MemoryPool;
 import io.metastore.core.apply.PublicationListener;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.auth.AuthState;
-import io.metastore.core.consensus.Backlog;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.mvcc.Change;
 import io.metastore.core.mvcc.PublishedView;
@@ -93,21 +91,6 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
     return open(views, headers, options, WatchMemory.of(memory), WatchLimits.DEFAULT);
   }
 
-  /**
-   * Creates a hub whose memory belongs to no budget.
-   *
-   * @param watchesBytesMax memory for the watches of all streams and their keys
-   * @deprecated A member's hub takes its memory from the member's budget.
-   */
-  @Deprecated(since = "0.3.0")
-  public static WatchHub open(
-      PublishedViews views,
-      LongFunction<ResponseHeader> headers,
-      WatchHubOptions options,
-      long watchesBytesMax) {
-    return open(views, headers, options, WatchMemory.fixed(watchesBytesMax), WatchLimits.DEFAULT);
-  }
-
   /** Creates the hub of a member that has the JVM to itself. */
   public static WatchHub open(
       PublishedViews views, LongFunction<ResponseHeader> headers, WatchHubOptions options) {
@@ -188,21 +171,6 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
       }
     }
     latest = through;
-  }
-
-  /**
-   * Returns the sizes of what waits for watches, and of the watches themselves.
-   *
-   * @deprecated {@code Node.backlogs} has these and all other sizes of a member.
-   */
-  @Deprecated(since = "0.3.0")
-  public List<Backlog> backlogs() {
-    MemoryPool events = memory.events();
-    long eventBytesMax = Math.min(options.totalBytesMax(), events.bytesMax());
-    return List.of(
-        new Backlog("watch_changes", memory.changes().bytes(), memory.changes().bytesMax()),
-        new Backlog("watch_events", events.bytes(), eventBytesMax),
-        new Backlog("watches", memory.watches().bytes(), memory.watches().bytesMax()));
   }
 
   /** Returns the figures for monitoring. */

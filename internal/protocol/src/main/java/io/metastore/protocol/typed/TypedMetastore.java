@@ -21,8 +21,10 @@ import io.metastore.api.Watch;
 import io.metastore.api.WatchOptions;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
-import io.metastore.api.host.RecipeHost;
 import io.metastore.api.host.RecipeSlot;
+import io.metastore.api.recipe.Namespace;
+import io.metastore.api.recipe.RecipeHost;
+import io.metastore.api.recipe.RecipeStore;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseGrantResponse;
@@ -55,11 +57,11 @@ import java.util.stream.Stream;
  * Implementation of {@link Metastore} over etcd's messages, for every kind of {@link StorePort}.
  * Thread-safe.
  */
-public final class TypedMetastore implements Metastore, RecipeHost {
+public final class TypedMetastore implements RecipeStore {
   /** Longest timeout that is used. Sums of such times still fit a long in nanoseconds. */
   private static final Duration TIMEOUT_MAX = Duration.ofDays(36_500);
 
-  private final AsyncMetastore async = Metastore.super.async();
+  private final AsyncMetastore async = RecipeStore.super.async();
   private final BlockingCalls calls;
   private final Supplier<List<URI>> endpoints;
   private final Runnable closer;
@@ -129,11 +131,16 @@ public final class TypedMetastore implements Metastore, RecipeHost {
   }
 
   @Override
-  public Metastore withTimeout(Duration other) {
+  public RecipeHost withTimeout(Duration other) {
     if (!other.isPositive()) {
       throw new IllegalArgumentException("a timeout must be positive: " + other);
     }
     return new TypedMetastore(this, other.compareTo(TIMEOUT_MAX) > 0 ? TIMEOUT_MAX : other);
+  }
+
+  @Override
+  public Metastore namespace(String prefix) {
+    return Namespace.of(this, prefix);
   }
 
   @Override

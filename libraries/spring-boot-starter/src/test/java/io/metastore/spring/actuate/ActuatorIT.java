@@ -13,6 +13,7 @@ import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.recipe.RecipeStore;
 import io.metastore.junit.MetastoreTest;
 import io.metastore.junit.TestCertificates;
 import io.metastore.junit.TestStore;
@@ -186,7 +187,7 @@ final class ActuatorIT {
         };
     return (Metastore)
         Proxy.newProxyInstance(
-            Metastore.class.getClassLoader(), new Class<?>[] {Metastore.class}, calls);
+            Metastore.class.getClassLoader(), new Class<?>[] {RecipeStore.class}, calls);
   }
 
   private static Object shown(EnvironmentEndpoint endpoint, String property) {

@@ -24,14 +24,4 @@ public sealed interface Action {
   default boolean isWrite() {
     return !(this instanceof Get);
   }
-
-  /**
-   * Returns {@link #isWrite()}.
-   *
-   * @deprecated use {@link #isWrite()}
-   */
-  @Deprecated
-  default boolean writes() {
-    return isWrite();
-  }
 }

@@ -26,7 +26,7 @@ public final class HistoryRecorder {
   }
 
   /** Operation that is under way; its client must end it once. */
-  public final class Running implements FormerRunning {
+  public final class Running {
     private final String client;
     private final String key;
     private final Action action;
@@ -45,7 +45,6 @@ public final class HistoryRecorder {
      *
      * @throws IllegalStateException when the end was recorded before
      */
-    @Override
     public RecordedOperation end(Outcome outcome) {
       if (over.getAndSet(true)) {
         throw new IllegalStateException("ended twice: " + client + " " + action + " of " + key);

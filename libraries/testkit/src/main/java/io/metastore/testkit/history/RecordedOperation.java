@@ -10,15 +10,13 @@ package io.metastore.testkit.history;
  * @param invokedNanos the start time; all times of a history come from one clock
  * @param returnedNanos the end time; meaningless when the outcome is unknown
  */
-@SuppressWarnings("deprecation") // the supertype serves programs of earlier releases
 public record RecordedOperation(
     String client,
     String key,
     Action action,
     Outcome outcome,
     long invokedNanos,
-    long returnedNanos)
-    implements Operation {
+    long returnedNanos) {
   /** Checks that the end is not before the start. */
   public RecordedOperation {
     if (returnedNanos < invokedNanos) {

@@ -7,17 +7,7 @@ import java.util.Optional;
 /** Answer to a client. The {@code revision} is that of the answer's header. */
 public sealed interface Answer {
   /** Error: the command was refused and changed nothing. */
-  record Refused(ErrorCode code) implements Answer, FormerRefused {
-    /**
-     * Creates it as earlier releases did.
-     *
-     * @deprecated use the constructor with the components
-     */
-    @Deprecated
-    public Refused(io.metastore.api.ErrorCode code) {
-      this((ErrorCode) code);
-    }
-  }
+  record Refused(ErrorCode code) implements Answer {}
 
   /** Answer to {@link Command.Range}. */
   record Found(long revision, List<KeyState> keys, boolean more, long count) implements Answer {}

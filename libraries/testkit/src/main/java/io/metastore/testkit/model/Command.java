@@ -77,41 +77,7 @@ public sealed interface Command {
       Filter filter,
       Fetch fetch,
       boolean serializable)
-      implements Operation, FormerRangeCommand {
-    /**
-     * Creates it as earlier releases did.
-     *
-     * @deprecated use the constructor with the components
-     */
-    @Deprecated
-    public Range(
-        Keys keys,
-        long revision,
-        long limit,
-        Sort sort,
-        Filter filter,
-        boolean keysOnly,
-        boolean countOnly,
-        boolean serializable) {
-      this(
-          keys.current(),
-          revision,
-          limit,
-          sort,
-          filter,
-          new Fetch(keysOnly, countOnly),
-          serializable);
-    }
-
-    /**
-     * Returns a plain read as earlier releases did.
-     *
-     * @deprecated use {@link #at(KeyInterval, long)}
-     */
-    @Deprecated
-    public static Range at(Keys keys, long revision) {
-      return at(keys.current(), revision);
-    }
+      implements Operation {
 
     /** Returns a plain read of keys at a revision. */
     public static Range at(KeyInterval keys, long revision) {
@@ -131,17 +97,7 @@ public sealed interface Command {
       implements Operation {}
 
   /** Request to delete keys. */
-  record Delete(KeyInterval keys, boolean prevKv) implements Operation {
-    /**
-     * Creates it as earlier releases did.
-     *
-     * @deprecated use the constructor with the components
-     */
-    @Deprecated
-    public Delete(Keys keys, boolean prevKv) {
-      this(keys.current(), prevKv);
-    }
-  }
+  record Delete(KeyInterval keys, boolean prevKv) implements Operation {}
 
   /**
    * Condition of a transaction.
@@ -150,17 +106,7 @@ public sealed interface Command {
    * @param number the number to compare with, for all targets except the value
    * @param value the value to compare with, for the target value
    */
-  record Compare(KeyInterval keys, Target target, Result result, long number, String value) {
-    /**
-     * Creates it as earlier releases did.
-     *
-     * @deprecated use the constructor with the components
-     */
-    @Deprecated
-    public Compare(Keys keys, Target target, Result result, long number, String value) {
-      this(keys.current(), target, result, number, value);
-    }
-  }
+  record Compare(KeyInterval keys, Target target, Result result, long number, String value) {}
 
   /** Transaction that executes one of two branches. */
   record Txn(List<Compare> compares, List<Operation> success, List<Operation> failure)
@@ -238,15 +184,5 @@ public sealed interface Command {
    * @param deletes whether the watch receives deletes
    */
   record Watch(KeyInterval keys, long from, boolean prevKv, boolean puts, boolean deletes)
-      implements Command {
-    /**
-     * Creates it as earlier releases did.
-     *
-     * @deprecated use the constructor with the components
-     */
-    @Deprecated
-    public Watch(Keys keys, long from, boolean prevKv, boolean puts, boolean deletes) {
-      this(keys.current(), from, prevKv, puts, deletes);
-    }
-  }
+      implements Command {}
 }

@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * TCP proxy from an address to a target, with a {@link LinkFault} that can be changed. While the
  * target is not reachable, connections are closed at once. Thread-safe; closing twice is harmless.
  */
-public final class Link implements AutoCloseable, FormerLink {
+public final class Link implements AutoCloseable {
   private final ServerSocket listener;
   private final InetSocketAddress target;
   private final FaultState fault = new FaultState();
@@ -49,7 +49,6 @@ public final class Link implements AutoCloseable, FormerLink {
   }
 
   /** Sets the fault that applies from now on. */
-  @Override
   public void setFault(LinkFault change) {
     fault.set(change);
     if (change instanceof LinkFault.Cut) {

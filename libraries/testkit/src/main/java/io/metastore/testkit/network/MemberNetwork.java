@@ -20,7 +20,7 @@ import java.util.function.BiPredicate;
  * Links between the members of a cluster. Each member listens on 127.0.0.1 at a port of its own,
  * and all members know it by its host name and that port. Thread-safe; closing twice is harmless.
  */
-public final class MemberNetwork implements AutoCloseable, FormerMemberNetwork {
+public final class MemberNetwork implements AutoCloseable {
   private static final InetAddress LOCAL = address(127, 0, 0, 1);
   private static final String DOMAIN = ".member.test";
 
@@ -138,20 +138,17 @@ public final class MemberNetwork implements AutoCloseable, FormerMemberNetwork {
   }
 
   /** Sets the fault of all links between two groups of members, in both directions. */
-  @Override
   public void setFaultBetween(Collection<String> some, Collection<String> others, LinkFault fault) {
     set((from, to) -> some.contains(from) && others.contains(to), fault);
     set((from, to) -> others.contains(from) && some.contains(to), fault);
   }
 
   /** Sets the fault of all links to and from a member. */
-  @Override
   public void setFaultAround(String member, LinkFault fault) {
     set((from, to) -> from.equals(member) || to.equals(member), fault);
   }
 
   /** Sets the fault of all links. */
-  @Override
   public void setFaultEverywhere(LinkFault fault) {
     set((from, to) -> true, fault);
   }

@@ -2,7 +2,6 @@ package io.metastore.testkit.watch;
 
 import io.metastore.testkit.model.Command.Watch;
 import io.metastore.testkit.model.KeyChange;
-import io.metastore.testkit.model.KeyEvent;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,9 +26,8 @@ public final class EventHistory {
    * @param events all events in order, with the previous state of each key
    * @param compacted previous states from before this revision may be missing from events
    */
-  @SuppressWarnings("deprecation") // programs of earlier releases pass the former type
   public EventHistory(List<KeyChange> events, long compacted) {
-    this.events = KeyEvent.asChanges(events);
+    this.events = List.copyOf(events);
     this.compacted = compacted;
     for (int i = 0; i < this.events.size(); i++) {
       if (indexes.put(EventId.of(this.events.get(i)), i) != null) {

@@ -2,7 +2,6 @@ package io.metastore.testkit.watch;
 
 import io.metastore.testkit.model.Command.Watch;
 import io.metastore.testkit.model.KeyChange;
-import io.metastore.testkit.model.KeyEvent;
 import java.util.List;
 
 /**
@@ -33,9 +32,8 @@ public record RecordedWatch(Watch asked, List<Part> parts) {
    */
   public record Response(long revision, List<KeyChange> events, boolean fragment) {
     /** Copies the list. */
-    @SuppressWarnings("deprecation") // programs of earlier releases pass the former type
     public Response {
-      events = KeyEvent.asChanges(events);
+      events = List.copyOf(events);
     }
 
     /** Returns whether this is a progress notification. */

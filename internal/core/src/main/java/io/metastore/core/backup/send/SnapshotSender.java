@@ -78,29 +78,6 @@ public final class SnapshotSender implements AutoCloseable {
   }
 
   /**
-   * Creates a sender whose memory belongs to no budget.
-   *
-   * @param sortBytesMax memory of each snapshot in etcd's format, for sorting its versions
-   * @deprecated A member's sender takes its memory from the member's budget.
-   */
-  @Deprecated(since = "0.3.0")
-  public SnapshotSender(
-      String name,
-      Supplier<PublishedView> views,
-      LongSupplier clusterId,
-      Path temporary,
-      long sortBytesMax,
-      NodeMetrics metrics) {
-    this(
-        name,
-        views,
-        clusterId,
-        temporary,
-        MemoryPool.of(SNAPSHOTS_MAX * Math.min(sortBytesMax, Long.MAX_VALUE / SNAPSHOTS_MAX)),
-        metrics);
-  }
-
-  /**
    * Creates a sender.
    *
    * @param name prefix of the names of its threads
@@ -300,7 +277,7 @@ public final class SnapshotSender implements AutoCloseable {
   /** Takes the memory for one sort. A sort works with less memory too, only more slowly. */
   private Reservation sortMemory() {
     long wanted = sorts.bytesMax() / SNAPSHOTS_MAX;
-    Reservation memory = sorts.reservation();
+    Reservation memory = new Reservation(sorts);
     memory.resize(Math.clamp(sorts.capacity() - sorts.bytes(), wanted / SORT_DIVISOR_MAX, wanted));
     return memory;
   }

@@ -1,0 +1,36 @@
+package io.metastore.api.recipe;
+
+import io.metastore.api.Keys;
+import io.metastore.api.Metastore;
+import io.metastore.api.Range;
+import io.metastore.api.Range.Revisions;
+import io.metastore.api.RangeResult;
+
+/**
+ * Comparison of a cache with the store by one linearizable read without values. A silent watch
+ * proves nothing: the keys may be unchanged, or the connection dead.
+ *
+ * <p>If no key was written after the cache's revision, the store has no entry that the cache lacks.
+ * If the numbers of keys are equal too, the cache has none that the store lacks.
+ *
+ * @param mark the state of the cache before the read
+ * @param askedNanos the time before the read, by {@link System#nanoTime()}
+ * @param revision the revision of the store
+ * @param same true if the store has the same entries as the cache had
+ */
+record CacheProbe(CacheContents.Mark mark, long askedNanos, long revision, boolean same) {
+  static CacheProbe of(Metastore store, Keys keys, CacheContents contents) {
+    CacheContents.Mark mark = contents.mark();
+    long asked = System.nanoTime();
+    RangeResult newer =
+        store.range(
+            Range.of(keys).modifiedIn(new Revisions(mark.revision() + 1, 0)).keysOnly().limit(1));
+    boolean same = newer.entries().isEmpty() && newer.count() == mark.size();
+    return new CacheProbe(mark, asked, newer.revision(), same);
+  }
+
+  /** Returns true if the store has lost revisions that the cache has seen. */
+  boolean wentBack() {
+    return revision < mark.revision();
+  }
+}

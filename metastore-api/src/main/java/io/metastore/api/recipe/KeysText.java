@@ -1,0 +1,21 @@
+package io.metastore.api.recipe;
+
+import io.metastore.api.Bytes;
+import io.metastore.api.Keys;
+
+/** Words for a selection of keys, in the log. */
+final class KeysText {
+  private KeysText() {}
+
+  static String of(Keys keys) {
+    return switch (keys) {
+      case Keys.One(Bytes key) -> "the key " + key;
+      case Keys.From(Bytes from) ->
+          from.isEmpty() || keys.equals(Keys.all()) ? "all keys" : "the keys from " + from;
+      case Keys.Between(Bytes from, Bytes to) ->
+          keys.equals(Keys.prefix(from))
+              ? "the prefix " + from
+              : "the keys from " + from + " to " + to;
+    };
+  }
+}

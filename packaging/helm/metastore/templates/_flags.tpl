@@ -1,4 +1,4 @@
-{{/* The flags that follow from the values, as a map. All members have the same, except for their pod's name (ADR 70). */}}
+{{/* The flags that follow from the values, as a map. All members have the same, except for their pod's name (ADR 61). */}}
 {{- define "metastore.flags" -}}
 {{- $voters := .Voters | default . -}}
 {{- $name := include "metastore.name" $voters -}}

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a store's connection, and replaces it after an {@link Error} or a full heap (ADR 96).
+ * Keeps a store's connection, and replaces it after an {@link Error} or a full heap (ADR 87).
  * Watches move to the new connection. Calls get some time to finish on the old one. Thread-safe.
  */
 final class ConnectionGuard implements AutoCloseable {

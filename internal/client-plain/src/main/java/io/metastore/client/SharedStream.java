@@ -20,7 +20,7 @@ import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One gRPC stream that carries many watches (ADR 83). It ends when the last watch has left. It
+ * One gRPC stream that carries many watches (ADR 17). It ends when the last watch has left. It
  * requires a leader: a member that is cut off from its cluster would never send an event. Belongs
  * to the event loop.
  */

@@ -4,7 +4,7 @@ import com.google.protobuf.UnknownFieldSet;
 import io.metastore.core.message.LeaseGrantRequest;
 
 /**
- * Mark on the grant of a fixed-term lease: a lease that its client does not mean to renew (ADR 81).
+ * Mark on the grant of a fixed-term lease: a lease that its client does not mean to renew (ADR 10).
  * The mark is a field that etcd's message lacks, so etcd ignores it. Stateless.
  */
 public final class FixedTermGrants {

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a background task handle an {@link Error} while the program's heap is full (ADR 96). A plain
+ * Lets a background task handle an {@link Error} while the program's heap is full (ADR 87). A plain
  * handler would then fail at its first allocation, and nobody would learn of the task's end.
  *
  * <p>A lambda needs memory too, so create each handler before the failure. Thread-safe.

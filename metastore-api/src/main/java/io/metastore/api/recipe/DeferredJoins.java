@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets one thread join the queue of a busy lock in the transaction with which another thread
- * releases the lock. A handover then costs one write instead of two (ADR 82).
+ * releases the lock. A handover then costs one write instead of two (ADR 62).
  *
  * <p>A release takes only one join, because each key needs a revision of its own for its order and
  * its fencing token. Thread-safe.

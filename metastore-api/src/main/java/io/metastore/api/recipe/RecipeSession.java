@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 
 /**
  * State that the recipes of one store share: spare leases, pending additions to counters, the
- * candidates of elections, and the calls that wait in queues (ADR 82). Thread-safe.
+ * candidates of elections, and the calls that wait in queues (ADR 62). Thread-safe.
  */
 final class RecipeSession implements RecipeSlot.Content {
   /** Longest time for which waiters delay the close of a store that does not answer. */

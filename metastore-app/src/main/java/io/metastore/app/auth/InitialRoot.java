@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Turns authentication on, with the password of a file for root, if the member finds it off at its
- * start (ADR 98).
+ * start (ADR 18).
  *
  * <p>It proposes the commands that a person would: add the user root, add the role root, grant it,
  * and enable authentication. Any number of members may do that at once, and each continues where

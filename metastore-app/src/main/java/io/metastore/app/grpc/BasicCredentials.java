@@ -10,7 +10,7 @@ import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * User and password in place of a token, as in HTTP's scheme Basic (ADR 101). A token needs a
+ * User and password in place of a token, as in HTTP's scheme Basic (ADR 100). A token needs a
  * quorum, but the reports about the cluster matter most without one. Stateless.
  */
 final class BasicCredentials {

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * Filter that keeps foreign web pages away from a port. Thread-safe.
  *
  * <p>Any page may tell a browser to call any server that its user can reach, for example one on the
- * user's own machine. Two rules prevent that, and neither concerns other programs (ADR 103):
+ * user's own machine. Two rules prevent that, and neither concerns other programs (ADR 6):
  *
  * <ul>
  *   <li>A request for a page of another origin is refused, unless the operator has listed that

@@ -3,7 +3,7 @@ package io.metastore.app.http;
 import io.netty.handler.codec.http.HttpHeaderNames;
 
 /**
- * What the headers of a request say about the web page that has caused it (ADR 103).
+ * What the headers of a request say about the web page that has caused it (ADR 6).
  *
  * <p>A page can neither set nor remove {@code Origin}, {@code Host}, {@code Accept-Encoding} and
  * {@code Sec-Fetch-*}. But a browser sends {@code Sec-Fetch-*} only to {@code https} and to its own

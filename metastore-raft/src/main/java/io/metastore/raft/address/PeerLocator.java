@@ -35,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds members that are not at their listed addresses, without a leader (ADR 78).
+ * Finds members that are not at their listed addresses, without a leader (ADR 29).
  *
  * <p>Both ends of each connection announce their peer URLs. So two members find each other if one
  * of them knows the other's address. A member that still misses another one <em>searches</em>: it

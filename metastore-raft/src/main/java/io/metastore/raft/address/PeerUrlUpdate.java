@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Task that writes this member's advertised peer URLs into the member list, if the member has moved
- * (ADR 78).
+ * (ADR 29).
  *
  * <p>It acts once after a start, so an operator can update the list ahead of a move. A listed URL
  * that still leads to this member stays: the operator may have set it, and left the options as they

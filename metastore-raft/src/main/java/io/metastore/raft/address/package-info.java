@@ -1,5 +1,5 @@
 /**
- * Members that return at other addresses (ADR 78). {@link io.metastore.raft.address.PeerLocator}
+ * Members that return at other addresses (ADR 29). {@link io.metastore.raft.address.PeerLocator}
  * finds them without a leader. {@link io.metastore.raft.address.PeerUrlUpdate} then corrects the
  * member list.
  *

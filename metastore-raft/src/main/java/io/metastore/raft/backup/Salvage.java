@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rescue of the readable data of a stopped member (ADR 89). The damaged store applies its log as
+ * Rescue of the readable data of a stopped member (ADR 39). The damaged store applies its log as
  * far as it can, because those results are exact. Its readable keys are then copied, and the copy
  * applies the rest of the log. Belongs to one thread.
  */

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What one member knows about the origin of its log (ADR 77). Immutable.
+ * What one member knows about the origin of its log (ADR 45). Immutable.
  *
  * <p>Raft takes two entries with the same term and index for equal. That is wrong after most voters
  * have returned to older copies of their directories. In this example the copies end at entry 5 of

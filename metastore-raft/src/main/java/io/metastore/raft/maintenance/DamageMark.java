@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Empty file which says that damage has stopped the member, so that the next start verifies the
- * store before it writes to it (ADR 89). Stateless.
+ * store before it writes to it (ADR 39). Stateless.
  */
 public final class DamageMark {
   static final String FILE = "damaged-store";

@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports damaged files, and has the store repaired (ADR 89). Most of a damaged store is still
+ * Reports damaged files, and has the store repaired (ADR 39). Most of a damaged store is still
  * readable, and no read returns wrong data. So the member serves until a complete copy takes the
  * store's place.
  *

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Task that verifies the engine's files, so that damage is found while other members still have
- * intact data (ADR 89). It works slowly, unless damage is suspected. It also repeats a read that
+ * intact data (ADR 39). It works slowly, unless damage is suspected. It also repeats a read that
  * has met damage, to tell a passing failure from a lasting one.
  */
 public final class FileVerifier {

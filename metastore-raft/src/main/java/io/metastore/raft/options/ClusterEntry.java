@@ -3,7 +3,7 @@ package io.metastore.raft.options;
 import java.util.Set;
 
 /**
- * Decision table of the ways in which a member without data founds or joins a cluster (ADR 61, 70).
+ * Decision table of the ways in which a member without data founds or joins a cluster (ADR 61).
  * Each constant is a row. Other code reads the columns, and never compares the constants.
  */
 public enum ClusterEntry {

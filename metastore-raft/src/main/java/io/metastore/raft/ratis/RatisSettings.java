@@ -21,7 +21,7 @@ final class RatisSettings {
   /**
    * Ratis demands a write buffer of its limit for entries plus 8 bytes. Our {@code
    * BufferedWriteChannel} does not need that, and this value passes the check: the sum overflows.
-   * See the last report in docs/internals/ratis-reports.md.
+   * See the last report in tests/ratis-defects/REPORTS.md.
    */
   private static final SizeInBytes ANY_SIZE = SizeInBytes.valueOf(Integer.MAX_VALUE);
 

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * Replacement of a damaged store that goes on serving meanwhile (ADR 89). The copy from another
+ * Replacement of a damaged store that goes on serving meanwhile (ADR 39). The copy from another
  * member catches up by this member's log, and takes the store's place at the same log index. So
  * neither the log nor a client notices the change, and an attempt that fails changes nothing.
  *

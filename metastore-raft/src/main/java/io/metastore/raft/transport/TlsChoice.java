@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Choice of the peer ports at which a member with a certificate uses TLS. The ports differ while a
- * cluster switches to TLS or back (ADR 36).
+ * cluster switches to TLS or back (ADR 110).
  *
  * <p>A member expects the other ports to be like its own. <b>If its own port has TLS, it connects
  * in the clear only to a member that has announced such a URL.</b> That announcement must come over

@@ -7,7 +7,7 @@ import java.util.concurrent.Callable;
 /** Verdict of a reproduction. */
 final class Defect {
   /** All that can go with a defect that has no workaround. */
-  static final String ENTRY = "its entry in ADR 3";
+  static final String ENTRY = "its entry in this module's README";
 
   private Defect() {}
 

@@ -1,6 +1,6 @@
 /**
- * Reproductions of the defects of Apache Ratis that ADR 3 lists. They run against the published
- * jars, and use no other module of this project.
+ * Reproductions of the defects of Apache Ratis that this module's README lists. They run against
+ * the published jars, and use no other module of this project.
  *
  * <p>A test passes as long as its defect exists. If it fails in {@link
  * io.metastore.defects.Defect}, the release of Ratis has a correction, and the message names the

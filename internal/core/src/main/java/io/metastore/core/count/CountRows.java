@@ -21,6 +21,9 @@ import java.util.Optional;
 /**
  * Stored form of the count index: one row of META for its header, and one for each node.
  *
+ * <p>The header has its format in one byte and the position. Four numbers of 8 bytes follow: all
+ * keys, the keys of the largest span, the root node, and the next unused node.
+ *
  * <p>A node is a sequence of entries. Each has its first key after the key's length, its number of
  * keys, its largest span and its child, all numbers as varints. The first entry begins where the
  * node begins, so its key is empty. Stateless.

@@ -2,7 +2,7 @@
  * The deadlines of leases. The leases themselves, and the keys attached to them, are replicated
  * state in {@link io.metastore.core.mvcc.LeaseTable}. Deadlines are not replicated: only the leader
  * has them, and only while it leads. For fixed-term leases, which nobody renews, the leader records
- * the time left in the log, and every member counts on from there (ADR 81).
+ * the time left in the log, and every member counts on from there (ADR 10).
  *
  * <pre>
  *   grant, revoke ── log ──▶ apply thread ──▶ LeaseExpirer     adds or removes a deadline

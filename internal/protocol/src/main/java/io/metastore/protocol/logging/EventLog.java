@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * Recent events of one member, in memory (ADR 101). A line {@linkplain LogLine#asEvent() that is an
+ * Recent events of one member, in memory (ADR 100). A line {@linkplain LogLine#asEvent() that is an
  * event} goes to the list of the thread that writes it. A member binds its list to the thread that
  * starts it, and each task scope passes the list on to its tasks. So the members in one JVM keep
  * their events apart.

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Members that were deployed before a change. A hook that runs before every change needs them,
- * because a first installation or a repair has no cluster to ask (ADR 70). Immutable.
+ * because a first installation or a repair has no cluster to ask (ADR 61). Immutable.
  */
 final class DeployedMembers {
   /** Lookup in DNS. */

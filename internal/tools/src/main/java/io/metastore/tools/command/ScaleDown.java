@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Removal of the voters and learners that are not named (ADR 70). Belongs to one thread. */
+/** Removal of the voters and learners that are not named (ADR 61). Belongs to one thread. */
 final class ScaleDown {
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final Duration JOIN_MAX = Duration.ofSeconds(2);

@@ -7,6 +7,6 @@ package io.metastore.app.config.value;
 public enum ClusterState {
   NEW,
   EXISTING,
-  /** The member finds out by itself, and lets other members add themselves (ADR 70). */
+  /** The member finds out by itself, and lets other members add themselves (ADR 61). */
   AUTO
 }

@@ -18,6 +18,7 @@ import io.metastore.raft.maintenance.GuardedMember;
 import io.metastore.raft.maintenance.RunningHandoverMember;
 import io.metastore.raft.maintenance.SpaceGuard;
 import io.metastore.raft.maintenance.StoreGuard;
+import io.metastore.raft.maintenance.Successors;
 import io.metastore.raft.options.DivergenceOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.snapshot.StoreRepair;
@@ -38,6 +39,7 @@ final class Guards {
   private final DivergenceCheck.Peers peers;
   private final DivergenceCheck check;
   private final RunningHandoverMember handoverMember;
+  private final Successors successors;
   private final DiskHandover handover;
 
   Guards(
@@ -63,7 +65,8 @@ final class Guards {
     peers = replication.peers()::ask;
     Duration electionTimeout = options.tuning().electionTimeout();
     handoverMember = new RunningHandoverMember(member, peers, replication.timer(), electionTimeout);
-    handover = new DiskHandover(options.member().name(), electionTimeout, handoverMember);
+    successors = new Successors(handoverMember, electionTimeout);
+    handover = new DiskHandover(options.member().name(), handoverMember, successors);
     var hashes = new WholeHashes(revision -> clients.readers().hash(views, revision));
     var tables = new TableHashes(views, digests, System::nanoTime);
     long self = directory.identity().memberId();
@@ -87,7 +90,9 @@ final class Guards {
     DivergenceOptions divergence = options.maintenance().divergence();
     var checks =
         new StoreGuard.Checks(
-            check, new DamageResponse(name, member, engine, peers, replacement, repair, handover));
+            check,
+            new DamageResponse(name, member, engine, peers, replacement, repair, successors),
+            successors);
     member.ratis().peers().senders().stayWhile(handoverMember::isIndispensable);
     new FileVerifier(name, engine, FileVerifier.SOON).start(scope, member.views());
     new StoreGuard(name, divergence, directory, member, checks, replacement, failed).start(scope);

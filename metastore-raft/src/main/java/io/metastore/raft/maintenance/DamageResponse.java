@@ -18,7 +18,6 @@ import io.metastore.raft.snapshot.StoreReplacement;
 import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -50,7 +49,7 @@ public final class DamageResponse {
   private final DivergenceCheck.Peers peers;
   private final StoreReplacement replacement;
   private final StoreRepair repair;
-  private final DiskHandover handover;
+  private final Successors successors;
 
   private @Nullable StorageException reported;
   private long reportedNanos;
@@ -63,8 +62,8 @@ public final class DamageResponse {
       DivergenceCheck.Peers peers,
       StoreReplacement replacement,
       StoreRepair repair,
-      DiskHandover handover) {
-    this.handover = handover;
+      Successors successors) {
+    this.successors = successors;
     this.replacement = replacement;
     this.repair = repair;
     this.name = name;
@@ -161,17 +160,12 @@ public final class DamageResponse {
   }
 
   private void handOver() throws InterruptedException {
-    Set<Long> intact = new HashSet<>();
-    for (long id : handover.successors()) {
-      if (isIntact(id)) {
-        intact.add(id);
-      }
-    }
+    Set<Long> fit = successors.ofDamagedStore();
     // Unlike a client's move, this does not read the table of members, which may be the damaged
     // one.
     member
         .membership()
-        .transferLeadership(ANSWER_MAX, intact::contains, "this member's store is damaged");
+        .transferLeadership(ANSWER_MAX, fit::contains, "this member's store is damaged");
   }
 
   private boolean isIntact(long other) throws InterruptedException {

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** The clock, the disks and the peers of a member, as {@link DiskHandover} uses them. */
+/** The clock, the disks and the peers of a member, as its handovers use them. */
 public interface HandoverMember {
   /**
    * State of the member's disks at the last look.
@@ -38,8 +38,8 @@ public interface HandoverMember {
   Map<Long, Long> answeringVoters();
 
   /**
-   * Asks members, and returns the answers and refusals that come in time. This member itself
-   * answers only a question about the disk, by a {@link #probe}.
+   * Asks members, and returns the answers that come in time. This member itself answers only a
+   * question about the disk, by a {@link #probe}.
    */
   Map<Long, PeerResponse> ask(Set<Long> members, PeerRequest request, Duration within)
       throws InterruptedException;

@@ -1,6 +1,5 @@
 package io.metastore.raft.maintenance;
 
-import io.metastore.api.error.MetastoreException;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
@@ -130,10 +129,6 @@ public final class RunningHandoverMember implements HandoverMember {
         answers.put(answer.getKey(), answer.getValue().get(leftNanos, TimeUnit.NANOSECONDS));
       } catch (TimeoutException | ExecutionException e) {
         LOG.debug("no answer to a question before a handover", e);
-        if (e.getCause() instanceof MetastoreException refused) {
-          answers.put(
-              answer.getKey(), PeerResponse.newBuilder().setError(refused.code().name()).build());
-        }
       }
     }
     return answers;

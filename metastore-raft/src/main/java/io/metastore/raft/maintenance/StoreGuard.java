@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +43,8 @@ public final class StoreGuard {
   private static final Duration HANDOVER_MAX = Duration.ofSeconds(1);
   private static final Duration STEP_INTERVAL = Duration.ofMillis(100);
 
-  /** The comparison with other members, and the response to damage. */
-  public record Checks(DivergenceCheck check, DamageResponse damage) {}
+  /** The comparison with other members, the response to damage, and the choice of a leader. */
+  public record Checks(DivergenceCheck check, DamageResponse damage, Successors successors) {}
 
   private final String name;
   private final DivergenceOptions options;
@@ -55,6 +56,7 @@ public final class StoreGuard {
   private final HashSchedule schedule;
   private final DivergenceCheck check;
   private final DamageResponse damage;
+  private final Successors successors;
   private final Consumer<Throwable> failed;
 
   /**
@@ -83,6 +85,7 @@ public final class StoreGuard {
         new HashSchedule(options, wallNanos(), parts.views().state().compactedRevision());
     this.check = checks.check();
     this.damage = checks.damage();
+    this.successors = checks.successors();
   }
 
   /** Starts the task in a scope. */
@@ -165,7 +168,7 @@ public final class StoreGuard {
     try {
       while (parts.log().status().isLeader()) {
         requireReason();
-        parts.membership().transferLeadership(HANDOVER_MAX, "this member repairs its store");
+        handOver();
         TaskScope.pause(STEP_INTERVAL.toNanos());
       }
       replacement.keepPresentStore();
@@ -185,6 +188,13 @@ public final class StoreGuard {
       failed.accept(e);
       return false;
     }
+  }
+
+  private void handOver() throws InterruptedException {
+    Set<Long> fit = successors.ofWrongStore();
+    parts
+        .membership()
+        .transferLeadership(HANDOVER_MAX, fit::contains, "this member repairs its store");
   }
 
   /** The last step writes to the disk, and the requests of other members must not wait for that. */
@@ -214,7 +224,7 @@ public final class StoreGuard {
     ConsensusStatus status = parts.log().status();
     if (status.isLeader()) {
       // A leader that applies no entries would hold up the whole cluster.
-      parts.membership().transferLeadership(HANDOVER_MAX, "this member repairs its store");
+      handOver();
       return Optional.empty();
     }
     return status.hasLeader() ? parts.ratis().target(status.leaderId()) : Optional.empty();

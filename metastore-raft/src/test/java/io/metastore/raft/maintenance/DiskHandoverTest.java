@@ -84,7 +84,10 @@ final class DiskHandoverTest {
           transfers.forEach(transfer -> assertShort(mix, transfer.successors()));
           assertNotMissed(mix, transfers);
           if (leader == STORE_DAMAGED) {
-            assertSuccessorsOfDamaged(mix, cluster.leader().successors());
+            // A leader with a wrong store takes a damaged one too.
+            assertSuccessors(mix, voter -> true, cluster.successors().ofWrongStore());
+            assertSuccessors(
+                mix, voter -> voter != STORE_DAMAGED, cluster.successors().ofDamagedStore());
           }
           mixes++;
         }
@@ -108,11 +111,17 @@ final class DiskHandoverTest {
     }
   }
 
-  private static void assertSuccessorsOfDamaged(List<State> mix, Set<Long> successors) {
+  private static void assertSuccessors(
+      List<State> mix, Predicate<State> wanted, Set<Long> successors) {
     boolean possible =
-        mix.stream().skip(1).anyMatch(voter -> acceptsLeadership(voter) && commitsInTime(voter))
+        mix.stream()
+                .skip(1)
+                .filter(wanted)
+                .anyMatch(voter -> acceptsLeadership(voter) && commitsInTime(voter))
             && isMajority(mix, DiskHandoverTest::commitsInTime);
     assertEquals(possible, !successors.isEmpty(), mix::toString);
+    assertTrue(
+        successors.stream().map(id -> mix.get(id.intValue())).allMatch(wanted), mix::toString);
     if (possible) {
       assertShort(mix, successors);
     }
@@ -163,7 +172,19 @@ final class DiskHandoverTest {
     assertEquals(Set.of(), successorsOf(STORE_DAMAGED, HEALTHY, STALLED, MISSING, MISSING));
   }
 
+  @Test
+  void aLeaderWithAWrongStoreChoosesTheBestStoreThatAQuorumCanElect() throws Exception {
+    assertEquals(Set.of(2L), successorsOfWrong(STORE_BEHIND, HEALTHY));
+    assertEquals(Set.of(2L), successorsOfWrong(STORE_DAMAGED, STORE_BEHIND));
+    assertEquals(Set.of(2L), successorsOfWrong(STORE_WRONG, STORE_DAMAGED));
+    assertEquals(Set.of(), successorsOfWrong(STALLED, MISSING));
+  }
+
+  private static Set<Long> successorsOfWrong(State one, State other) throws InterruptedException {
+    return new VirtualVoters(List.of(STORE_WRONG, one, other)).successors().ofWrongStore();
+  }
+
   private static Set<Long> successorsOf(State... mix) throws InterruptedException {
-    return new VirtualVoters(List.of(mix)).leader().successors();
+    return new VirtualVoters(List.of(mix)).successors().ofDamagedStore();
   }
 }

@@ -74,12 +74,17 @@ final class VirtualVoters {
     this.states = new ArrayList<>(states);
     voters = List.of(LongStream.range(0, states.size()).boxed().collect(Collectors.toSet()));
     for (int id = 0; id < states.size(); id++) {
-      handovers.add(new DiskHandover("n" + id, ELECTION, new Voter(id)));
+      handovers.add(
+          new DiskHandover("n" + id, new Voter(id), new Successors(new Voter(id), ELECTION)));
     }
   }
 
   State state(long id) {
     return states.get((int) id);
+  }
+
+  Successors successors() {
+    return new Successors(new Voter(0), ELECTION);
   }
 
   DiskHandover leader() {

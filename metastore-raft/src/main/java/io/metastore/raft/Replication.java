@@ -42,9 +42,7 @@ import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.options.TuningOptions;
 import io.metastore.raft.peer.ClusterClock;
-import io.metastore.raft.peer.OutageLog;
 import io.metastore.raft.peer.PeerClient;
-import io.metastore.raft.peer.PeerHealthLog;
 import io.metastore.raft.peerkey.KeyKeeper;
 import io.metastore.raft.ratis.RatisLogReader;
 import io.metastore.raft.ratis.RatisMembership;
@@ -57,16 +55,13 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -237,44 +232,11 @@ final class Replication {
   private void startPeerTasks(TaskScope scope) {
     // Like such a watch, a request for the key must not overtake what a leader would bring.
     peerKey.start(scope, ratis.link(), () -> readiness.allows(Need.WATCH_FROM_NOW));
-    scope.forkRetrying("cluster-clock", () -> clock.run(peers, this::timekeepers, log::status));
     long self = directory.identity().memberId();
     var urls =
         new PeerUrlUpdate(self, options.member(), membership.facade(), ratis.peers().locator());
     scope.forkRetrying("peer-urls", () -> urls.run(ready()));
-    String name = options.member().name();
-    var known =
-        new OutageLog.Cluster(self, () -> log.status().leaderId(), cluster::voters, this::listed);
-    var outages = new OutageLog(name, known, peers, timer);
-    LongConsumer lost = member -> options.metrics().peerLost(self, member);
-    new PeerHealthLog(
-            name,
-            options.tuning().leaderMissedWithin(),
-            lost.andThen(outages::memberLost),
-            outages::leaderMissing)
-        .start(scope, this::observePeers);
-  }
-
-  private Optional<Member> listed(long member) {
-    try (PublishedView view = views.acquire()) {
-      return MemberTable.find(view.view(), member);
-    } catch (MetastoreException closed) {
-      return Optional.empty(); // the store is closed, or is being replaced
-    }
-  }
-
-  /** Leaves out replicas. The cluster does not need a stopped one, yet each leader would log it. */
-  private PeerHealthLog.Observation observePeers() {
-    Map<Long, Long> silentMillis = new HashMap<>(ratis.followers().silentMillis());
-    silentMillis.keySet().removeIf(ratis::isReplica);
-    return new PeerHealthLog.Observation(log.status().leaderId(), silentMillis);
-  }
-
-  /** Returns the members whose clocks count. Many replicas would outvote the voters' clocks. */
-  private List<Member> timekeepers() {
-    return cluster.configuration().members().stream()
-        .filter(member -> !ratis.isReplica(member.getID()))
-        .toList();
+    new PeerWatch(options, ratis, log, cluster, peers, views).start(scope, self, clock, timer);
   }
 
   /** Returns the rule for the part of the log that the store no longer needs. */

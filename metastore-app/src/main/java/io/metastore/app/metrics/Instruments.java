@@ -68,4 +68,13 @@ public record Instruments(PrometheusRegistry registry) {
         .callback(series)
         .register(registry);
   }
+
+  /** Returns bounds of buckets, each twice the one before. */
+  static double[] doubling(double first, int count) {
+    double[] bounds = new double[count];
+    for (int i = 0; i < count; i++) {
+      bounds[i] = i == 0 ? first : bounds[i - 1] * 2;
+    }
+    return bounds;
+  }
 }

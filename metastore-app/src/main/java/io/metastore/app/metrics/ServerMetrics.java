@@ -3,15 +3,11 @@ package io.metastore.app.metrics;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.message.MemberCommand;
-import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /** Metrics that the node records while it runs. Thread-safe. */
@@ -19,13 +15,10 @@ public final class ServerMetrics implements NodeMetrics {
   private static final double NANOS_PER_SECOND = 1e9;
 
   /** etcd's buckets for disk latencies: 14 buckets from 1 ms, each twice the last one. */
-  private static final double[] DISK_SECONDS = doubling(0.001, 14);
+  private static final double[] DISK_SECONDS = Instruments.doubling(0.001, 14);
 
-  /** etcd's buckets for the round-trip time to another member. */
-  private static final double[] PEER_SECONDS = doubling(0.0001, 16);
-
-  private static final double[] SECONDS = doubling(0.0001, 17);
-  private static final double[] COUNTS = doubling(1, 14);
+  private static final double[] SECONDS = Instruments.doubling(0.0001, 17);
+  private static final double[] COUNTS = Instruments.doubling(1, 14);
 
   /** etcd's default of {@code --warning-apply-duration}, here for a batch instead of a request. */
   private static final long SLOW_APPLY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -60,16 +53,6 @@ public final class ServerMetrics implements NodeMetrics {
   private final Counter storesDiffering;
 
   private record LeaseMetrics(Counter granted, Counter revoked, Counter renewed, Counter expired) {}
-
-  /** Metrics of the exchange with other members. */
-  private record PeerMetrics(
-      Histogram roundTrip,
-      LongFunction<CounterDataPoint> sentBytes,
-      LongFunction<CounterDataPoint> receivedBytes,
-      Counter sendsFailed,
-      Counter receivesFailed,
-      Counter lost,
-      Counter heartbeatsFailed) {}
 
   /** Metrics of promotions. Gauges, because names of counters must end with _total here. */
   private record LearnerMetrics(Gauge promoted, Gauge refused) {}
@@ -125,7 +108,7 @@ public final class ServerMetrics implements NodeMetrics {
             "etcd_server_leader_changes_seen_total", "The number of leader changes seen.");
     leases = newLeaseMetrics();
     learners = newLearnerMetrics();
-    peers = newPeerMetrics();
+    peers = new PeerMetrics(metrics);
     snapshotsInstalling =
         metrics.gauge(
             "etcd_server_snapshot_apply_in_progress_total",
@@ -158,55 +141,6 @@ public final class ServerMetrics implements NodeMetrics {
             "etcd_server_learner_promote_failures",
             "The total number of failed learner promotions while this member is leader.",
             "Reason"));
-  }
-
-  private PeerMetrics newPeerMetrics() {
-    return new PeerMetrics(
-        metrics.histogram(
-            "etcd_network_peer_round_trip_time_seconds",
-            "Round-Trip-Time histogram between peers.",
-            PEER_SECONDS,
-            "To"),
-        byMember(
-            metrics.counter(
-                "etcd_network_peer_sent_bytes_total",
-                "The total number of bytes sent to peers.",
-                "To")),
-        byMember(
-            metrics.counter(
-                "etcd_network_peer_received_bytes_total",
-                "The total number of bytes received from peers.",
-                "From")),
-        metrics.counter(
-            "etcd_network_peer_sent_failures_total",
-            "The total number of send failures from peers.",
-            "To"),
-        metrics.counter(
-            "etcd_network_peer_received_failures_total",
-            "The total number of receive failures from peers.",
-            "From"),
-        metrics.counter(
-            "etcd_network_disconnected_peers_total",
-            "The total number of disconnected peers.",
-            "Local",
-            "Remote"),
-        metrics.counter(
-            "etcd_server_heartbeat_send_failures_total",
-            "The total number of leader heartbeat send failures."));
-  }
-
-  /** Finds a member's counter without making its label for each message. */
-  private static LongFunction<CounterDataPoint> byMember(Counter counter) {
-    Map<Long, CounterDataPoint> known = new ConcurrentHashMap<>();
-    return member -> known.computeIfAbsent(member, id -> counter.labelValues(Long.toHexString(id)));
-  }
-
-  private static double[] doubling(double first, int count) {
-    double[] bounds = new double[count];
-    for (int i = 0; i < count; i++) {
-      bounds[i] = i == 0 ? first : bounds[i - 1] * 2;
-    }
-    return bounds;
   }
 
   @Override
@@ -306,40 +240,37 @@ public final class ServerMetrics implements NodeMetrics {
 
   @Override
   public void heartbeatAnswered(long member, long durationNanos) {
-    peers
-        .roundTrip()
-        .labelValues(Long.toHexString(member))
-        .observe(durationNanos / NANOS_PER_SECOND);
+    peers.heartbeatAnswered(member, durationNanos);
   }
 
   @Override
   public void heartbeatFailed() {
-    peers.heartbeatsFailed().inc();
+    peers.heartbeatFailed();
   }
 
   @Override
   public void peerSent(long member, int bytes) {
-    peers.sentBytes().apply(member).inc(bytes);
+    peers.peerSent(member, bytes);
   }
 
   @Override
   public void peerReceived(long member, int bytes) {
-    peers.receivedBytes().apply(member).inc(bytes);
+    peers.peerReceived(member, bytes);
   }
 
   @Override
   public void peerSendFailed(long member) {
-    peers.sendsFailed().labelValues(Long.toHexString(member)).inc();
+    peers.peerSendFailed(member);
   }
 
   @Override
   public void peerReceiveFailed(long member) {
-    peers.receivesFailed().labelValues(Long.toHexString(member)).inc();
+    peers.peerReceiveFailed(member);
   }
 
   @Override
   public void peerLost(long own, long member) {
-    peers.lost().labelValues(Long.toHexString(own), Long.toHexString(member)).inc();
+    peers.peerLost(own, member);
   }
 
   @Override

@@ -32,7 +32,7 @@ public record ClusterOptions(
 
   /** Returns the options of a member of a new cluster, with etcd's defaults for the rest. */
   public static ClusterOptions ofNew(Map<String, List<URI>> initialCluster, String token) {
-    return new ClusterOptions(initialCluster, token, false, false, true, true, 1);
+    return new ClusterOptions(initialCluster, token, ClusterEntry.FOUND, false, true, true, 1);
   }
 
   /** Returns the same options for the last member of a cluster, which founds a new one. */
@@ -43,36 +43,12 @@ public record ClusterOptions(
 
   /** Returns the options of a member that joins a running cluster. */
   public static ClusterOptions ofRunning(Map<String, List<URI>> members, String token) {
-    return new ClusterOptions(members, token, true, false, true, true, 1);
-  }
-
-  /** Creates the options of a founder, or of a node that was added to a running cluster. */
-  public ClusterOptions(
-      Map<String, List<URI>> initialCluster,
-      String token,
-      boolean joining,
-      boolean forceNew,
-      boolean preVote,
-      boolean strictReconfiguration,
-      int learnersMax) {
-    this(
-        initialCluster,
-        token,
-        joining ? ClusterEntry.ADDED : ClusterEntry.FOUND,
-        forceNew,
-        preVote,
-        strictReconfiguration,
-        learnersMax);
+    return ofNew(members, token).withEntry(ClusterEntry.ADDED);
   }
 
   /** Returns true if the node never founds a cluster. */
   public boolean joining() {
     return !entry.may(ClusterEntry.Right.FOUND);
-  }
-
-  /** Returns true if the node may add itself to a running cluster. */
-  public boolean enrols() {
-    return entry.addsItself();
   }
 
   /** Returns the same options with another way into the cluster. */

@@ -103,18 +103,6 @@ public record TuningOptions(
         memoryBytes);
   }
 
-  /** Returns the same options with another memory budget. */
-  public TuningOptions withMemory(long bytes) {
-    return new TuningOptions(
-        heartbeatInterval,
-        electionTimeout,
-        watchProgressInterval,
-        leaseCheckpoints,
-        tokenTtl,
-        limits,
-        bytes);
-  }
-
   /**
    * Returns the time for which a call may wait for the cluster, unless the call names a time. The
    * default is the {@link #peerTimeout}.

@@ -162,7 +162,7 @@ final class Cluster implements AutoCloseable {
     return new ClusterOptions(
         known.stream().collect(Collectors.toMap(Member::name, member -> List.of(member.url()))),
         "seed-" + stage.plan.seed(),
-        joining,
+        joining ? ClusterEntry.ADDED : ClusterEntry.FOUND,
         /* forceNew= */ false,
         stage.plan.preVote(),
         stage.plan.strict(),

@@ -42,14 +42,13 @@ record Moves(Stage stage, Cluster cluster, Losses losses) {
           Map<String, List<URI>> urls = new HashMap<>(old.initialCluster());
           urls.replace(moved.name(), List.of(moved.url()));
           return new ClusterOptions(
-                  urls,
-                  old.token(),
-                  old.joining(),
-                  old.forceNew(),
-                  old.preVote(),
-                  old.strictReconfiguration(),
-                  old.learnersMax())
-              .withEntry(old.entry());
+              urls,
+              old.token(),
+              old.entry(),
+              old.forceNew(),
+              old.preVote(),
+              old.strictReconfiguration(),
+              old.learnersMax());
         });
   }
 

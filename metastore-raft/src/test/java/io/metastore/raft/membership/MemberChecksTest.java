@@ -7,6 +7,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberCommand;
 import io.metastore.raft.log.Followers;
+import io.metastore.raft.options.ClusterEntry;
 import io.metastore.raft.options.ClusterOptions;
 import java.net.URI;
 import java.time.Duration;
@@ -108,7 +109,7 @@ class MemberChecksTest {
         log,
         () -> 100,
         1,
-        new ClusterOptions(Map.of(), "token", false, false, true, strict, 1),
+        new ClusterOptions(Map.of(), "token", ClusterEntry.FOUND, false, true, strict, 1),
         Duration.ofHours(1));
   }
 

@@ -34,6 +34,6 @@ final class ClusterEntryTest {
 
     ClusterOptions options = ClusterOptions.ofNew(Map.of(), "token").withEntry(way);
     assertEquals(row.getBoolean(2), !options.joining());
-    assertEquals(row.getBoolean(4), options.enrols());
+    assertEquals(row.getBoolean(4), way.addsItself());
   }
 }

@@ -98,13 +98,6 @@ public final class LogFiles {
     return new UUID(GROUP_ID_PREFIX, clusterId);
   }
 
-  /** Returns the cluster with a group id; empty if the group is of another program. */
-  public static Optional<Long> cluster(UUID groupId) {
-    return groupId.getMostSignificantBits() == GROUP_ID_PREFIX
-        ? Optional.of(groupId.getLeastSignificantBits())
-        : Optional.empty();
-  }
-
   /**
    * Returns true if a folder has only logs that {@link NewLog#create(Path)} has made, or was making
    * when it was killed.

@@ -39,7 +39,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $labels.instance }} cannot reach its leader or is far behind it, so its clients cannot write.'
-          runbook_url: docs/monitoring.md#member-stalled
+          runbook_url: docs/monitoring.md#member-lags
 
       # The leader's view, because a pod that does not exist is no target.
       - alert: MetastoreMemberDown

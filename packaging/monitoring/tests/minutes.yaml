@@ -38,7 +38,7 @@ tests:
               summary: n1 has no leader, so its clients cannot write.
               runbook_url: docs/monitoring.md#no-leader
 
-  - name: a voter is stalled, another only for a moment, and a learner catches up
+  - name: a voter lags, another only for a moment, and a learner catches up
     interval: 1m
     input_series:
       - {series: 'metastore_server_stalled{job="a", instance="n1"}', values: 0 1x8}
@@ -53,7 +53,7 @@ tests:
           - exp_labels: {severity: critical, job: a, instance: n1}
             exp_annotations:
               summary: n1 cannot reach its leader or is far behind it, so its clients cannot write.
-              runbook_url: docs/monitoring.md#member-stalled
+              runbook_url: docs/monitoring.md#member-lags
 
   - name: a member stays down while the leader changes, and another only restarts
     interval: 1m

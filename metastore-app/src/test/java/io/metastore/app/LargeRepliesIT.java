@@ -204,10 +204,10 @@ final class LargeRepliesIT {
   }
 
   @Test
-  void stalledReadersHoldUpNoSmallRequestAndLoseTheirTurns() throws Exception {
+  void stuckReadersHoldUpNoSmallRequestAndLoseTheirTurns() throws Exception {
     for (int i = 0; i < TURNS; i++) {
       ClientCall<RangeRequest, RangeResponse> call =
-          channel("stalled-" + i).newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
+          channel("stuck-" + i).newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
       call.start(new ClientCall.Listener<>() {}, new Metadata());
       call.sendMessage(range("list/").setLimit(40).build());
       call.halfClose(); // and it requests no message
@@ -220,7 +220,7 @@ final class LargeRepliesIT {
   }
 
   @Test
-  void aStalledListEndsWithoutItsConnectionAndOnlyAReadMayBeRepeated() throws Exception {
+  void aStuckListEndsWithoutItsConnectionAndOnlyAReadMayBeRepeated() throws Exception {
     RangeRequest list = range("list/").setLimit(10).build();
     TxnRequest read =
         TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestRange(list)).build();

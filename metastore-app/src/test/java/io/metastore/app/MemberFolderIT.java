@@ -141,7 +141,7 @@ final class MemberFolderIT {
   }
 
   @Test
-  void aTakeoverKeepsALogInEtcdsPlaceAndNoticesOtherDataOfEtcd() throws Exception {
+  void anAdoptionKeepsALogInEtcdsPlaceAndNoticesOtherDataOfEtcd() throws Exception {
     Installed.require(Etcd.EXECUTABLE, "etcd-server");
     serve("none", "1");
     shell(

@@ -86,7 +86,7 @@ final class ClientServices {
             new ReplicatedStore.Parts(
                 views, consensus, watches, leases, readers.scans, maintenance, settings),
             readers.replies,
-            () -> readiness.state().isStalled());
+            () -> readiness.state().isLagging());
     auth = new AuthFacade(views, consensus, store, tokens);
   }
 

@@ -152,7 +152,7 @@ public interface Node extends AutoCloseable {
    * Returns true if this member knows a leader, but cannot reach it or catch up with it within half
    * the request timeout.
    */
-  default boolean isStalled() {
+  default boolean isLagging() {
     return false;
   }
 

@@ -286,8 +286,8 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner, PeerAuthori
   }
 
   @Override
-  public boolean isStalled() {
-    return replication.readiness().state().isStalled();
+  public boolean isLagging() {
+    return replication.readiness().state().isLagging();
   }
 
   @Override

@@ -303,7 +303,7 @@ final class Replication {
         () ->
             started.isDone()
                 && readiness.state().isCurrent()
-                && !readiness.state().isStalled()
+                && !readiness.state().isLagging()
                 && disks.work()
                 && !views.isDistrusted();
     return new PilotedMember(options, membership, cluster, log::status, peers, fit, log::lastEntry);

@@ -41,7 +41,7 @@ class RemovedMemberIT {
       try (HeldMember slow = HeldMember.failingAt(HeldMember.ASKED_TO_STAND, other)) {
         removal = remove(other, leader);
         TestCluster.until("leadership is offered again", () -> slow.times() > 1 || end.isDone());
-        // On a busy machine the other may take over by itself.
+        // On a busy machine the other may become the leader by itself.
         assertTrue(
             !end.isDone() || other.consensus().isLeader(), "it left the other without a majority");
       }

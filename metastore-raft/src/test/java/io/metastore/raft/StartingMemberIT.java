@@ -110,7 +110,7 @@ final class StartingMemberIT {
         Metastore learner = patient(open(joiner("learner"), "j", "memory"))) {
       learner.put("/key", "");
       ((TestHooks) leader.node()).ignore(Set.of(learner.status().member().id()));
-      until("it reports", () -> learner.status().errors().contains(StatusTexts.STALLED));
+      until("it reports", () -> learner.status().errors().contains(StatusTexts.LAGGING));
       until("the leader is well", () -> founder.status().errors().isEmpty());
       ((TestHooks) leader.node()).ignore(Set.of());
       until("it is well again", () -> learner.status().errors().isEmpty());

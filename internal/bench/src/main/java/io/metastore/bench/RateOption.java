@@ -12,7 +12,7 @@ final class RateOption {
       description =
           "Requests per second of all clients or streams together (no limit). With a rate, latency"
               + " counts from the time at which a request was due, so that it includes every delay"
-              + " by a stall.")
+              + " by a pause of the server.")
   private double perSecond = Limits.UNPACED;
 
   double perSecond() {

@@ -57,7 +57,7 @@ final class EndpointList {
     }
     Collections.shuffle(urls);
     List<EndpointChannel> known =
-        former != null && options.followsMembers() ? takeOver(former) : List.of();
+        former != null && options.followsMembers() ? inherit(former) : List.of();
     order =
         known.isEmpty()
             ? urls.stream()
@@ -68,7 +68,7 @@ final class EndpointList {
   }
 
   /** Returns new channels to the endpoints of another list, because the given ones may be gone. */
-  private List<EndpointChannel> takeOver(EndpointList former) {
+  private List<EndpointChannel> inherit(EndpointList former) {
     clusterId = former.clusterId;
     givenReplica = former.givenReplica;
     givenVoter = former.givenVoter;

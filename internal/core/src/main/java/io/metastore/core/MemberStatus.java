@@ -13,7 +13,7 @@ final class MemberStatus {
 
   /** Returns what a member knows about itself, without asking other members. */
   static StatusResponse of(
-      ReplicatedStore.Parts parts, ReadPath reads, String storageVersion, boolean stalled) {
+      ReplicatedStore.Parts parts, ReadPath reads, String storageVersion, boolean lagging) {
     ConsensusStatus status = parts.consensus().status();
     StorageSizes stored = parts.maintenance().sizes().get();
     String version = parts.settings().serverVersion();
@@ -34,8 +34,8 @@ final class MemberStatus {
             .setDowngradeInfo(reads.downgrade());
     if (!status.hasLeader()) {
       response.addErrors(ErrorCode.NO_LEADER.text());
-    } else if (stalled) {
-      response.addErrors(StatusTexts.STALLED);
+    } else if (lagging) {
+      response.addErrors(StatusTexts.LAGGING);
     }
     reads.alarms().forEach(alarm -> response.addErrors(Alarms.text(alarm)));
     return response.build();

@@ -137,7 +137,7 @@ public interface MetadataStore {
    */
   KeyStream rangeStream(RangeRequest request);
 
-  /** Reads keys in pieces for a client. A sorted stream ends if that client stalls. */
+  /** Reads keys in pieces for a client. A sorted stream ends if that client stops reading. */
   default KeyStream rangeStream(RangeRequest request, ReplyReader reader) {
     return rangeStream(request);
   }

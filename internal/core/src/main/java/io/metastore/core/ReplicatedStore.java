@@ -81,7 +81,7 @@ public final class ReplicatedStore implements MetadataStore {
   private final WritePath writes;
   private final ReadPath reads;
   private final LargeReplies replies;
-  private final BooleanSupplier stalled;
+  private final BooleanSupplier lagging;
   private final LeaseFacade leases;
 
   /**
@@ -102,11 +102,11 @@ public final class ReplicatedStore implements MetadataStore {
   }
 
   /** Creates the façade of a member that can tell when it does not keep up with its leader. */
-  public ReplicatedStore(Parts parts, LargeReplies replies, BooleanSupplier stalled) {
+  public ReplicatedStore(Parts parts, LargeReplies replies, BooleanSupplier lagging) {
     this(
         parts,
         replies,
-        stalled,
+        lagging,
         new ScanThreads(parts.scans(), parts.views().diskReaders()),
         new Caller(Identity.TRUSTED, Ticket.MEMBER, parts.views()));
   }
@@ -114,7 +114,7 @@ public final class ReplicatedStore implements MetadataStore {
   private ReplicatedStore(
       Parts parts,
       LargeReplies replies,
-      BooleanSupplier stalled,
+      BooleanSupplier lagging,
       ScanThreads scans,
       Caller caller) {
     this.parts = parts;
@@ -130,7 +130,7 @@ public final class ReplicatedStore implements MetadataStore {
         new ReadPath(
             parts.views(), parts.consensus(), scans, caller, parts.settings().replyBytesMax());
     this.replies = replies;
-    this.stalled = stalled;
+    this.lagging = lagging;
     this.leases =
         new LeaseFacade(
             parts.consensus(),
@@ -221,7 +221,7 @@ public final class ReplicatedStore implements MetadataStore {
   @Override
   public ReplicatedStore as(Identity identity, Ticket ticket) {
     return new ReplicatedStore(
-        parts, replies, stalled, reads.scans(), new Caller(identity, ticket, parts.views()));
+        parts, replies, lagging, reads.scans(), new Caller(identity, ticket, parts.views()));
   }
 
   private KeyFacade keys(ReplyReader reader) {
@@ -413,6 +413,6 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public StatusResponse status() {
-    return MemberStatus.of(parts, reads, storageVersion(), stalled.getAsBoolean());
+    return MemberStatus.of(parts, reads, storageVersion(), lagging.getAsBoolean());
   }
 }

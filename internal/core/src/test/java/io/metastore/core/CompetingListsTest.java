@@ -44,7 +44,7 @@ final class CompetingListsTest {
   private static final int KEYS = 12;
   private static final RangeRequest ALL = Texts.everything().setSerializable(true).build();
 
-  private record Reader(boolean isStalled) implements ReplyReader {}
+  private record Reader(boolean isStuck) implements ReplyReader {}
 
   private final MemoryPool places = MemoryPool.of(16 << 20);
   private final LargeReplies replies =
@@ -71,10 +71,10 @@ final class CompetingListsTest {
     rig.close();
   }
 
-  private CompletableFuture<OpenResponse<RangeResponse>> list(String caller, boolean stalled) {
+  private CompletableFuture<OpenResponse<RangeResponse>> list(String caller, boolean stuck) {
     return store
         .as(Identity.TRUSTED, Ticket.of(caller, ""))
-        .openRange(ALL, TIMEOUT, new Reader(stalled));
+        .openRange(ALL, TIMEOUT, new Reader(stuck));
   }
 
   @Test
@@ -175,12 +175,12 @@ final class CompetingListsTest {
   void onlyAClientThatTakesNoByteLosesItsReply() {
     var dropped = new StringBuilder();
     list("slow", false).join().onDrop(() -> dropped.append("slow"));
-    list("stalled", true).join().onDrop(() -> dropped.append("stalled"));
+    list("stuck", true).join().onDrop(() -> dropped.append("stuck"));
     List.of("a", "b", "waits").forEach(caller -> assertFalse(list(caller, false).isCancelled()));
     for (int i = 0; i < 100; i++) {
       replies.tick();
     }
-    assertEquals("stalled", dropped.toString());
+    assertEquals("stuck", dropped.toString());
   }
 
   @Test

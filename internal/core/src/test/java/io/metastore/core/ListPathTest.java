@@ -346,7 +346,7 @@ final class ListPathTest {
   }
 
   @Test
-  void aStalledReaderIsDroppedOnlyWhenItsMemoryIsNeeded() {
+  void aStuckReaderIsDroppedOnlyWhenItsMemoryIsNeeded() {
     limit(MIB, 1, 64 * MIB);
     fill();
     RangeRequest page = ALL.toBuilder().setLimit(5).build();
@@ -381,7 +381,7 @@ final class ListPathTest {
   }
 
   @Test
-  void aStalledReaderLosesItsPlaceAfterFiveSecondsIfAnotherNeedsIt() {
+  void aStuckReaderLosesItsPlaceAfterFiveSecondsIfAnotherNeedsIt() {
     limit(0, 2, 64 * MIB);
     fill();
     AtomicBoolean longest = dropOf(done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL)));

@@ -24,16 +24,15 @@ final class EtcdDataCheck {
    * Checks the settings of a server.
    *
    * @return a warning if the member has data of its own, and etcd's lies beside or in it
-   * @throws ConfigException if the member is new; the message has the command that takes the data
-   *     over
+   * @throws ConfigException if the member is new; the message has the command that adopts the data
    */
   static List<String> run(ServerConfig config) throws ConfigException {
     Path ours = config.member().namedDirectory();
     boolean unnamed = config.hasDefaultDataDirectory();
     Path etcd = unnamed ? Path.of(config.member().name() + ".etcd").toAbsolutePath() : ours;
-    if (unnamed && !MemberFolder.hasMember(ours) && EtcdTakeover.hasFormerFiles(etcd)) {
+    if (unnamed && !MemberFolder.hasMember(ours) && EtcdAdoption.hasFormerFiles(etcd)) {
       throw new ConfigException(
-          "%s holds data that were taken over from etcd, and this member would be empty: add --data-dir"
+          "%s holds data that were adopted from etcd, and this member would be empty: add --data-dir"
               .formatted(etcd));
     }
     // etcd lets only its own user look into its directory.
@@ -45,7 +44,7 @@ final class EtcdDataCheck {
       return unnamed
           ? List.of(
               ("%s holds data of etcd, which is not served: this member has its own in %s. To"
-                      + " take it over, run metastore snapshot restore %s --data-dir=<new directory>;"
+                      + " adopt it, run metastore snapshot restore %s --data-dir=<new directory>;"
                       + " if you have done that already, move etcd's directory away")
                   .formatted(etcd, ours, ShellWords.quoted(etcd.toString())))
           : List.of(
@@ -55,7 +54,7 @@ final class EtcdDataCheck {
     if (unnamed) {
       throw new ConfigException(
           ("%s holds the data of etcd, and this member would be empty. To begin empty, add"
-                  + " --data-dir=%s. To take the data over, stop etcd and run: %s")
+                  + " --data-dir=%s. To adopt the data, stop etcd and run: %s")
               .formatted(etcd, ShellWords.quoted(ours.toString()), restore(config, etcd, ours)));
     }
     // Inside, because the directory may be the only one that this user can write, or a volume.

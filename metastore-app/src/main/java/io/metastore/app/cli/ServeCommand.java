@@ -207,11 +207,11 @@ final class ServeCommand implements Callable<Integer> {
     warn(engines.warnings());
     StorageEngineProvider engine = engines.named(config.engine().name(), config.spelled("storage"));
     try (ServiceNotifier notifier = ServiceNotifier.start(environment)) {
-      if (!EtcdTakeover.run(config, engine, dialect)) {
+      if (!EtcdAdoption.run(config, engine, dialect)) {
         warn(EtcdDataCheck.run(config));
       }
-      EtcdTakeover.leavePlaceholder(config, dialect);
-      warn(EtcdTakeover.warnings(config, dialect));
+      EtcdAdoption.leavePlaceholder(config, dialect);
+      warn(EtcdAdoption.warnings(config, dialect));
       return serve(config, engine, notifier);
     }
   }
@@ -236,7 +236,7 @@ final class ServeCommand implements Callable<Integer> {
           () -> {
             Server started = Server.start(config, engine, nodes);
             // A new member has its directory only now.
-            EtcdTakeover.leavePlaceholder(config, dialect);
+            EtcdAdoption.leavePlaceholder(config, dialect);
             return started;
           };
       Server server = start(config, end, start);

@@ -179,7 +179,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     try {
       audit = AuditWriter.open(config, new PrometheusRegistry());
       if (ofEtcd) {
-        takeOver(restore, file);
+        adopt(restore, file);
       } else if (isArchive) {
         Location archive = remote.orElseGet(() -> Location.of(file));
         print(restore, restore.run(ArchivePoint.series(spec, archive, until), until, bump));
@@ -259,7 +259,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     return disableAuth ? line.with("auth", "disabled") : line;
   }
 
-  private void takeOver(MemberRestore restore, Path file) throws IOException, StartException {
+  private void adopt(MemberRestore restore, Path file) throws IOException, StartException {
     try (EtcdDirectory etcd =
         etcdWal == null ? EtcdDirectory.open(file) : EtcdDirectory.open(file, etcdWal)) {
       // The directory of a stopped etcd is moved, and lacks no write.

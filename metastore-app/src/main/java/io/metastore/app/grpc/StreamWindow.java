@@ -38,7 +38,8 @@ final class StreamWindow<Q, R extends MessageLite> extends SimpleForwardingServe
   private static final int WINDOW_BYTES = 64 << 10;
 
   private final UnreadResponses.Recipient client;
-  // Not the client's own outlet: each question about a stall begins a new period of observation.
+  // Not the client's own outlet: each question whether it is stuck begins a new period of
+  // observation.
   private final @Nullable Outlet observed;
   private final Semaphore exemptions;
   private final Runnable resume;
@@ -119,10 +120,10 @@ final class StreamWindow<Q, R extends MessageLite> extends SimpleForwardingServe
     }
   }
 
-  /** While the member pauses the stream, its client is not stalled. */
+  /** While the member pauses the stream, its client is not stuck. */
   @Override
-  public boolean isStalled() {
-    return !super.isReady() && (observed == null || observed.isStalled());
+  public boolean isStuck() {
+    return !super.isReady() && (observed == null || observed.isStuck());
   }
 
   /** To be called once, when the call is released. */

@@ -44,7 +44,7 @@ public final class Outlet {
 
   private final Channel channel;
   private final Wire wire;
-  private final AtomicBoolean stalled = new AtomicBoolean();
+  private final AtomicBoolean stuck = new AtomicBoolean();
   // The event loop owns the fields below, which are those of the last look.
   private boolean looked;
   private long socketProgress;
@@ -67,8 +67,8 @@ public final class Outlet {
    * Returns true if the last look at the call found no progress, and starts the next look. Call it
    * about once a second. A look for which the event loop had no time is not the client's fault.
    */
-  public boolean isStalled() {
-    boolean found = stalled.getAndSet(false);
+  public boolean isStuck() {
+    boolean found = stuck.getAndSet(false);
     onEventLoop(this::look);
     return found;
   }
@@ -77,7 +77,7 @@ public final class Outlet {
     long socket = SocketProgress.of(channel);
     long now = wire.progress(socket);
     stuckLooks = socket != 0 && socket == socketProgress ? stuckLooks + 1 : 0;
-    stalled.set(!looked || now == progress);
+    stuck.set(!looked || now == progress);
     looked = true;
     socketProgress = socket;
     progress = now;
@@ -114,7 +114,7 @@ public final class Outlet {
     try {
       channel.eventLoop().execute(task);
     } catch (RejectedExecutionException e) {
-      stalled.set(true); // The port has closed, and with it the connection.
+      stuck.set(true); // The port has closed, and with it the connection.
     }
   }
 }

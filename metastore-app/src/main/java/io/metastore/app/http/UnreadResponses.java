@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Memory of responses that clients have not read, over gRPC and HTTP. Each call counts its own
  * through a {@link Recipient}. Without room, a reply is refused, and a stream waits in a {@link
- * FairQueue}. In both cases {@link SlowReaders} then ends the stalled calls. Thread-safe.
+ * FairQueue}. In both cases {@link SlowReaders} then ends the stuck calls. Thread-safe.
  */
 public final class UnreadResponses {
   private static final Logger LOG = LoggerFactory.getLogger(UnreadResponses.class);
@@ -200,8 +200,8 @@ public final class UnreadResponses {
     }
 
     @Override
-    public boolean isStalled() {
-      return outlet == null || outlet.isStalled();
+    public boolean isStuck() {
+      return outlet == null || outlet.isStuck();
     }
 
     /** Ends the call without a status, which would wait behind the unsent responses. */
@@ -266,7 +266,7 @@ public final class UnreadResponses {
     }
   }
 
-  /** Looks for stalled clients for as long as it takes to find them. */
+  /** Looks for stuck clients for as long as it takes to find them. */
   private void refused() {
     locked(
         () -> {

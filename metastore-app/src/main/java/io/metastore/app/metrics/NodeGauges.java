@@ -67,7 +67,7 @@ public final class NodeGauges {
     metrics.polledGauge(
         "metastore_server_stalled",
         "1 while this member knows a leader, but cannot reach it or is far behind it.",
-        () -> node.isStalled() ? 1 : 0);
+        () -> node.isLagging() ? 1 : 0);
     metrics.polledGauge(
         "metastore_server_voters_missing",
         "Number of voters that a cluster with automatic membership lacks.",

@@ -214,7 +214,7 @@ final class DifferentialIT {
 
   /** Test of the test: a short lease ends in etcd while our node waits, as for its disk. */
   @Test
-  void leaseThatEndsDuringAStallIsNoDifference() throws Exception {
+  void leaseThatEndsDuringAPauseIsNoDifference() throws Exception {
     RandomRequests.Revisions any = new RandomRequests.Revisions(1, 1);
     List<Step> shortGrant =
         Program.of(2, 5000).steps().stream()
@@ -226,13 +226,13 @@ final class DifferentialIT {
         OurNode node = OurNode.start(folder, "memory");
         Subject theirs = new Subject("etcd", etcd.port(), loop.group());
         Subject ours = new Subject("ours", node.port(), loop.group())) {
-      Duel duel = new Duel(theirs, new Stalling(ours), Canonical.OF_BOTH_PRODUCTS);
+      Duel duel = new Duel(theirs, new Pausing(ours), Canonical.OF_BOTH_PRODUCTS);
       assertEquals(Optional.empty(), duel.run(new Program(shortGrant)));
     }
   }
 
   /** Server that takes longer for a grant than the shortest lease lasts. */
-  private record Stalling(Subject subject) implements Duel.Server {
+  private record Pausing(Subject subject) implements Duel.Server {
     @Override
     public CompletableFuture<Answer> call(Message request) {
       long seconds = request instanceof LeaseGrantRequest ? 3 : 0;

@@ -19,8 +19,8 @@ import java.util.List;
 /**
  * Session of two programs that elect a leader over the JSON gateway, in the way of Patroni: the
  * leader has a key with a lease, renews it, and loses it when it stops to do so; the other one sees
- * this in a watch and takes over. The transcript has all responses, without what differs between
- * two clusters.
+ * this in a watch and becomes the leader. The transcript has all responses, without what differs
+ * between two clusters.
  */
 final class LeaderSession {
   private static final String LEADER = key("leader");

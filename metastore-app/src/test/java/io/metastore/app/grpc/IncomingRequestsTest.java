@@ -54,7 +54,7 @@ final class IncomingRequestsTest {
   }
 
   @Test
-  void aStalledUploadDoesNotRefuseACompleteRequestOfItsCaller() {
+  void aStuckUploadDoesNotRefuseACompleteRequestOfItsCaller() {
     Flow caller = newCaller();
     call(caller).inboundWireSize(8192);
     try (RequestMemory complete = requests.open(caller, () -> refused++)) {

@@ -272,20 +272,20 @@ class UnreadResponsesTest {
     assertFalse(slow.disconnected);
   }
 
-  private boolean isStalled(ReplyReader reader) {
-    var unused = reader.isStalled();
+  private boolean isStuck(ReplyReader reader) {
+    var unused = reader.isStuck();
     channel.runPendingTasks();
-    return reader.isStalled();
+    return reader.isStuck();
   }
 
   @Test
-  void aPauseByTheMemberIsNoStall() {
+  void aPauseByTheMemberIsNoFaultOfTheClient() {
     Stream unread = new Stream().holding(BYTES_MAX);
     Stream paused = new Stream();
     assertFalse(paused.served.isReady());
 
-    assertTrue(isStalled(unread.served));
-    assertFalse(isStalled(paused.served));
+    assertTrue(isStuck(unread.served));
+    assertFalse(isStuck(paused.served));
   }
 
   @Test

@@ -94,14 +94,14 @@ final class OutletTest {
     send(frame(Http2Bytes.WINDOW_UPDATE, 0, stream, Http2Bytes.number(bytes)));
   }
 
-  private boolean stallsWhile(Runnable client) {
-    boolean stalled = false;
+  private boolean isStuckWhile(Runnable client) {
+    boolean stuck = false;
     for (int look = 0; look < 5; look++) {
       client.run();
-      stalled = outlets.getFirst().isStalled();
+      stuck = outlets.getFirst().isStuck();
       channel.runPendingTasks();
     }
-    return stalled;
+    return stuck;
   }
 
   private void abortFreesTheResponse() {
@@ -112,9 +112,9 @@ final class OutletTest {
   }
 
   @Test
-  void aStalledStreamEndsAlone() {
-    assertFalse(stallsWhile(() -> allow(1, 1)));
-    assertTrue(stallsWhile(() -> allow(0, 1)), "only other clients of a proxy read");
+  void aStuckStreamEndsAlone() {
+    assertFalse(isStuckWhile(() -> allow(1, 1)));
+    assertTrue(isStuckWhile(() -> allow(0, 1)), "only other clients of a proxy read");
     abortFreesTheResponse();
     assertEquals(List.of(Http2Error.INTERNAL_ERROR), resets);
     assertTrue(channel.isOpen());
@@ -125,8 +125,8 @@ final class OutletTest {
   void aConnectionEndsIfItsSocketTakesNoByte() {
     socketIsFull = true;
     allow(1, 1 << 20);
-    assertFalse(stallsWhile(() -> channel.unsafe().outboundBuffer().removeBytes(1)));
-    assertTrue(stallsWhile(() -> {}));
+    assertFalse(isStuckWhile(() -> channel.unsafe().outboundBuffer().removeBytes(1)));
+    assertTrue(isStuckWhile(() -> {}));
     abortFreesTheResponse();
     assertFalse(channel.isOpen());
   }

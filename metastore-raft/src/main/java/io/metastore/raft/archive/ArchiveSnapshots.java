@@ -195,9 +195,9 @@ final class ArchiveSnapshots implements SnapshotLayout {
             .mapToLong(at -> now.toEpochMilli() - at.getTimeMillis())
             .min()
             .orElse(0);
-    long stalledMillis = Math.clamp(ageMillis, 0, alarm.failingFor().toMillis());
+    long failingMillis = Math.clamp(ageMillis, 0, alarm.failingFor().toMillis());
     int unused =
-        SeriesRetention.removeOld(archive, one, plan.retention().minusMillis(stalledMillis));
+        SeriesRetention.removeOld(archive, one, plan.retention().minusMillis(failingMillis));
     requireNoColdBase(one, plan.retention());
   }
 

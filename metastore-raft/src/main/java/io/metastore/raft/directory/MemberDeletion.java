@@ -62,7 +62,7 @@ public final class MemberDeletion {
 
   /**
    * Earlier releases left no mark, and a member of {@code metastore serve} never had the folder. So
-   * only a takeover or an emptied folder shows a deletion.
+   * only an adoption or an emptied folder shows a deletion.
    */
   private static boolean wasDeletedUnwatched(Path named) {
     Path member = named.resolve(MemberFolder.NAME);

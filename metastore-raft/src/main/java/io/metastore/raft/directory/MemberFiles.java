@@ -3,9 +3,9 @@ package io.metastore.raft.directory;
 import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.file.LockFile;
+import io.metastore.backup.etcd.AdoptionMark;
 import io.metastore.backup.etcd.DatabasePlaceholder;
 import io.metastore.backup.etcd.EtcdDirectory;
-import io.metastore.backup.etcd.TakeoverMark;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.LogFiles;
 import java.io.IOException;
@@ -144,10 +144,10 @@ public final class MemberFiles {
   /**
    * Checks that a directory without an identity can become that of a new member.
    *
-   * @throws StartException if it has data of etcd that are not taken over, or a part of a member's
+   * @throws StartException if it has data of etcd that are not adopted, or a part of a member's
    */
   static void requireVacant(Path directory) throws IOException, StartException {
-    if (EtcdDirectory.isOne(directory) && !TakeoverMark.holds(directory)) {
+    if (EtcdDirectory.isOne(directory) && !AdoptionMark.holds(directory)) {
       throw DataDirectory.refused(
           directory,
           "holds the data of etcd: convert the data into a new directory, and start with"

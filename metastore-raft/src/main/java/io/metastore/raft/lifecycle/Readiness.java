@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Publishes a member's {@link ReadinessState}, and holds back each call until that state meets its
  * need. One task passes read barriers and releases the calls. It leaves all files to {@link
- * Startup}, so that a member whose disk hangs still notices that it is stalled.
+ * Startup}, so that a member whose disk hangs still notices that it lags.
  *
  * <p>Thread-safe; of the public methods only {@link #run} blocks.
  */

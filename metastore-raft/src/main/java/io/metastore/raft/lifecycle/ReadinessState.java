@@ -128,7 +128,7 @@ public record ReadinessState(
   }
 
   /** Returns true if the member knows a leader, but cannot reach it or keep up with it. */
-  public boolean isStalled() {
+  public boolean isLagging() {
     long limit = Math.max(lagMaxNanos(), member.tuning().leaderMissedWithin().toNanos());
     return (isFarBehind() || (blockedNanos != null && now() - blockedNanos > limit)) && hasLeader();
   }

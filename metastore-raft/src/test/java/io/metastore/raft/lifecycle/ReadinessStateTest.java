@@ -143,7 +143,7 @@ final class ReadinessStateTest {
   }
 
   @Test
-  void onlyTheTimeWithALeaderCountsForAStall() {
+  void onlyTheTimeWithALeaderCountsAsLag() {
     leaderKnown = false;
     state = starting(/* replica= */ false).barrierWaits();
     elapse(60_000);
@@ -151,10 +151,10 @@ final class ReadinessStateTest {
     leaderKnown = true;
     elapse(3500);
     state = state.barrierFailed().barrierWaits();
-    assertFalse(state.isStalled());
+    assertFalse(state.isLagging());
     elapse(1);
-    assertTrue(state.isStalled());
+    assertTrue(state.isLagging());
     passBarrierIn(1);
-    assertFalse(state.isStalled());
+    assertFalse(state.isLagging());
   }
 }

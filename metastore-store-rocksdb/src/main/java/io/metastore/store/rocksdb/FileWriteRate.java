@@ -36,13 +36,13 @@ final class FileWriteRate {
    * Lowest rate while RocksDB holds commits back. A rate that followed those commits would slow
    * down the merges that they wait for.
    */
-  static final long BYTES_PER_SECOND_STALLED = 1L << 30;
+  static final long BYTES_PER_SECOND_DELAYED = 1L << 30;
 
   private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final RateLimiter limiter;
-  private final BooleanSupplier stalled;
+  private final BooleanSupplier delaysWrites;
   private final LongSupplier backlogBytes;
 
   // Guards the changes of the limiter's rate.
@@ -55,12 +55,12 @@ final class FileWriteRate {
    * Takes control of a limiter.
    *
    * @param limiter its owner closes it
-   * @param stalled tells whether RocksDB delays or stops commits
+   * @param delaysWrites tells whether RocksDB delays or stops commits
    * @param backlogBytes tells how much waits to be merged
    */
-  FileWriteRate(RateLimiter limiter, BooleanSupplier stalled, LongSupplier backlogBytes) {
+  FileWriteRate(RateLimiter limiter, BooleanSupplier delaysWrites, LongSupplier backlogBytes) {
     this.limiter = limiter;
-    this.stalled = stalled;
+    this.delaysWrites = delaysWrites;
     this.backlogBytes = backlogBytes;
   }
 
@@ -71,8 +71,8 @@ final class FileWriteRate {
     long nanos = now - periodBegan;
     if (nanos >= PERIOD_NANOS) {
       long lowest =
-          stalled.getAsBoolean()
-              ? BYTES_PER_SECOND_STALLED
+          delaysWrites.getAsBoolean()
+              ? BYTES_PER_SECOND_DELAYED
               : Math.min(BYTES_PER_SECOND_PROMPT, backlogBytes.getAsLong() / BACKLOG_SECONDS);
       change(rate -> Math.max(lowest, next(rate, addCommit, nanos)));
       periodBegan = now;

@@ -52,7 +52,7 @@ final class RocksDbEngine implements BlobFileEngine {
     this.directory = directory;
     this.database = database;
     this.fileRate =
-        new FileWriteRate(database.options().fileRate(), this::isStalled, this::backlogBytes);
+        new FileWriteRate(database.options().fileRate(), this::delaysWrites, this::backlogBytes);
     this.blobs = new BlobCollector(directory, database, gate);
     this.merges = new FullMerges(directory, database, gate, this::flush, blobs);
   }
@@ -125,9 +125,9 @@ final class RocksDbEngine implements BlobFileEngine {
     }
   }
 
-  private boolean isStalled() {
+  private boolean delaysWrites() {
     try {
-      return RocksDbFigures.isStalled(database);
+      return RocksDbFigures.delaysWrites(database);
     } catch (RocksDBException e) {
       throw RocksDbErrors.using(directory, "commit", e);
     }

@@ -79,7 +79,7 @@ final class RocksDbFigures {
   }
 
   /** Returns true while RocksDB delays or stops commits, because flushes or merges are behind. */
-  static boolean isStalled(Database database) throws RocksDBException {
+  static boolean delaysWrites(Database database) throws RocksDBException {
     return database.rocks().getLongProperty("rocksdb.actual-delayed-write-rate") > 0
         || database.rocks().getLongProperty("rocksdb.is-write-stopped") > 0;
   }

@@ -37,7 +37,7 @@ final class FileWriteRateTest {
     try (RateLimiter limiter = new RateLimiter(FileWriteRate.BYTES_PER_SECOND_MIN)) {
       FileWriteRate rate = new FileWriteRate(limiter, () -> true, () -> 0);
       commitAfterAPeriod(rate);
-      assertEquals(FileWriteRate.BYTES_PER_SECOND_STALLED, limiter.getBytesPerSecond());
+      assertEquals(FileWriteRate.BYTES_PER_SECOND_DELAYED, limiter.getBytesPerSecond());
     }
   }
 

@@ -155,14 +155,14 @@ final class FuturesTest {
   @Test
   void callAboveTheLimitFailsAtOnceUntilOthersHaveEnded() {
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
-    InvocationHandler stalled =
+    InvocationHandler hanging =
         (store, method, arguments) ->
             method.getName().equals("async")
                 ? InvocationHandler.invokeDefault(store, method, arguments)
                 : answer.join();
     Class<?>[] type = {RecipeStore.class};
     AsyncMetastore async =
-        ((Metastore) Proxy.newProxyInstance(Metastore.class.getClassLoader(), type, stalled))
+        ((Metastore) Proxy.newProxyInstance(Metastore.class.getClassLoader(), type, hanging))
             .async();
     List<CompletableFuture<Boolean>> calls =
         Stream.generate(() -> async.delete("/a")).limit(AsyncMetastore.IN_FLIGHT_MAX).toList();

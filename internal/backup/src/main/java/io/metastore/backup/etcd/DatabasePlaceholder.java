@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * Stateless.
  */
 public final class DatabasePlaceholder {
-  /** Folder of the data directory that has etcd's files after a takeover. */
+  /** Folder of the data directory that has etcd's files after an adoption. */
   public static final String FORMER_FILES = "etcd-before-takeover";
 
   // A placeholder is recognised by this text, so it never changes.
@@ -76,13 +76,13 @@ public final class DatabasePlaceholder {
    */
   public static void write(Path directory) throws IOException {
     boolean occupied = EtcdDirectory.isOne(directory);
-    if (occupied && !TakeoverMark.holds(directory)) {
+    if (occupied && !AdoptionMark.holds(directory)) {
       return;
     }
     if (!isIn(directory)) {
       replaceDatabase(directory, directory, TEXT, occupied);
     }
-    TakeoverMark.delete(directory);
+    AdoptionMark.delete(directory);
   }
 
   /**
@@ -91,14 +91,14 @@ public final class DatabasePlaceholder {
    */
   public static void writeWithData(Path directory) throws IOException {
     boolean occupied = EtcdDirectory.hasDatabase(directory);
-    if (occupied && !TakeoverMark.holds(directory)) {
+    if (occupied && !AdoptionMark.holds(directory)) {
       return;
     }
     Path member = directory.resolve("member");
     if (!isWithData(member)) {
       replaceDatabase(directory, member, TEXT_WITH_DATA, occupied);
     }
-    TakeoverMark.delete(directory);
+    AdoptionMark.delete(directory);
   }
 
   private static void replaceDatabase(Path directory, Path home, byte[] text, boolean occupied)
@@ -136,7 +136,7 @@ public final class DatabasePlaceholder {
         Stream<Path> inner = Files.list(snap)) {
       for (Path entry : Stream.concat(outer, inner).toList()) {
         Path target = former.resolve(member.relativize(entry));
-        if (entry.endsWith(TakeoverMark.FILE)) {
+        if (entry.endsWith(AdoptionMark.FILE)) {
           DurableFiles.write(target, Files.readAllBytes(entry));
         } else if (home.equals(member) && !entry.startsWith(snap)) {
           if (entry.endsWith("wal")) {
@@ -178,7 +178,7 @@ public final class DatabasePlaceholder {
   /** Removes the placeholder for the member's files in a directory, if there is one. */
   public static void delete(Path directory) throws IOException {
     if (isIn(directory)) {
-      TakeoverMark.delete(directory);
+      AdoptionMark.delete(directory);
       Files.delete(directory.resolve(EtcdDirectory.DATABASE));
     }
     if (isWithData(directory)) {
@@ -189,7 +189,7 @@ public final class DatabasePlaceholder {
   /**
    * Checks a file or a data directory that is to be read as a backup.
    *
-   * @throws BackupException if it has a placeholder, or a database that was taken over and has not
+   * @throws BackupException if it has a placeholder, or a database that was adopted and has not
    *     moved yet
    */
   public static void refuseAsBackup(Path source) throws IOException {
@@ -202,10 +202,10 @@ public final class DatabasePlaceholder {
     }
     Path real = Files.isRegularFile(file) ? file.toRealPath() : file;
     if (real.endsWith(EtcdDirectory.DATABASE)
-        && TakeoverMark.exists(real.resolve("../../..").normalize())) {
+        && AdoptionMark.exists(real.resolve("../../..").normalize())) {
       throw new BackupException(
           file
-              + " lacks all writes since MetaStore took it over. "
+              + " lacks all writes since MetaStore adopted it. "
               + remedy
               + ". For the old data, restore a copy of this file with --skip-hash-check");
     }

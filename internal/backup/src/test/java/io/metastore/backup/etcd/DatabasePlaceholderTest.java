@@ -25,7 +25,7 @@ final class DatabasePlaceholderTest {
     for (String file : FILES) {
       Files.writeString(member.resolve(file), content);
     }
-    TakeoverMark.write(data);
+    AdoptionMark.write(data);
     return member;
   }
 
@@ -54,7 +54,7 @@ final class DatabasePlaceholderTest {
   }
 
   @Test
-  void aSecondTakeoverKeepsTheFilesOfTheFirst() throws IOException {
+  void aSecondAdoptionKeepsTheFilesOfTheFirst() throws IOException {
     for (String content : List.of("first", "second")) {
       takenOver(content);
       DatabasePlaceholder.write(data);

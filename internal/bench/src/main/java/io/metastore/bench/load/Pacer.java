@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
  *
  * <p>With a rate, the n-th request is due {@code n / rate} seconds after the start, however late
  * earlier requests were. A late client sends at once, and its latency counts from the time at which
- * the request was due. So if a server stalls for a second, the stall counts for each request that
+ * the request was due. So if a server pauses for a second, the pause counts for each request that
  * was due in that second (no coordinated omission). Without a rate, the next request is due now.
  *
  * <p>Thread-safe.

@@ -17,7 +17,7 @@ final class PacerTest {
   }
 
   @Test
-  void aStallDoesNotMoveTheSchedule() {
+  void aPauseDoesNotMoveTheSchedule() {
     Pacer pacer = new Pacer(1000, clock::get);
     pacer.nextDueNanos();
     clock.addAndGet(1_000_000_000);

@@ -51,7 +51,7 @@ final class PurgePace {
   private static final int LONGER_PART = 8;
 
   /**
-   * Limit of a multiplied pause. Steps with long keys are slow, and few writes would stall them.
+   * Limit of a multiplied pause. Steps with long keys are slow, and few writes would hold them up.
    */
   private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(150);
 

@@ -27,13 +27,13 @@ public final class SlowReaders {
     long heldBytes();
 
     /** Returns true if the client could have taken a byte since the last check, and did not. */
-    boolean isStalled();
+    boolean isStuck();
 
     /** Ends the call. */
     void drop();
   }
 
-  private record Stalled(Unread call, long bytes, int checks) {}
+  private record Stuck(Unread call, long bytes, int checks) {}
 
   private final Map<Unread, Integer> idleChecks = new ConcurrentHashMap<>();
 
@@ -48,28 +48,28 @@ public final class SlowReaders {
   }
 
   /**
-   * Looks at each call. If memory is lacking, ends stalled calls until half of the held memory is
+   * Looks at each call. If memory is lacking, ends stuck calls until half of the held memory is
    * free, first those of the caller that holds most.
    */
   public void check(boolean lacking) {
     Holdings holdings = new Holdings();
-    List<Stalled> stalled = new ArrayList<>();
+    List<Stuck> stuck = new ArrayList<>();
     long held = 0;
     for (Unread call : idleChecks.keySet()) {
-      boolean idle = call.isStalled();
+      boolean idle = call.isStuck();
       Integer checks = idleChecks.computeIfPresent(call, (same, before) -> idle ? before + 1 : 0);
       long bytes = call.heldBytes();
       holdings.add(call.flow(), bytes);
       held += bytes;
       if (lacking && checks != null && checks >= IDLE_CHECKS_MAX) {
-        stalled.add(new Stalled(call, bytes, checks));
+        stuck.add(new Stuck(call, bytes, checks));
       }
     }
-    stalled.sort(
-        Comparator.comparingLong((Stalled one) -> holdings.spared(one.call().flow()))
-            .thenComparingInt(Stalled::checks));
-    for (long freed = 0; freed < held / 2 && !stalled.isEmpty(); ) {
-      Stalled worst = stalled.removeLast();
+    stuck.sort(
+        Comparator.comparingLong((Stuck one) -> holdings.spared(one.call().flow()))
+            .thenComparingInt(Stuck::checks));
+    for (long freed = 0; freed < held / 2 && !stuck.isEmpty(); ) {
+      Stuck worst = stuck.removeLast();
       freed += worst.bytes();
       worst.call().drop();
     }

@@ -18,7 +18,7 @@ final class TimedLease {
   /** True while no renewal is expected. The next leader then continues the lease's time. */
   boolean fixedTerm;
 
-  /** Part of a fixed-term lease's deadline that this leader added when it took over. */
+  /** Part of a fixed-term lease's deadline that this leader added when it was elected. */
   long extensionNanos;
 
   /** True if members may count the lease's time, so that a renewal must go through the log. */

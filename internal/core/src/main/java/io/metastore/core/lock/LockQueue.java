@@ -143,7 +143,7 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
         : CompletableFuture.completedFuture(lease);
   }
 
-  /** Takes a new place, or takes over the one that the lease has already. */
+  /** Takes a new place, or reuses the one that the lease has already. */
   private CompletableFuture<Place> enter(long lease, @Nullable ByteString value) {
     // As in Go, a negative id is written with a minus sign.
     ByteString key = name.concat(SLASH).concat(ByteString.copyFromUtf8(Long.toString(lease, 16)));
@@ -152,13 +152,13 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
     RequestOp.Builder mayRead = RequestOp.newBuilder();
     mayRead.getRequestTxnBuilder().addFailureBuilder().setRequestRange(oldest());
     RequestOp create = put(key, value == null ? ByteString.EMPTY : value, lease);
-    RequestOp.Builder takeOver = create.toBuilder();
-    takeOver.getRequestPutBuilder().setIgnoreValue(value == null).setPrevKv(true);
+    RequestOp.Builder reuse = create.toBuilder();
+    reuse.getRequestPutBuilder().setIgnoreValue(value == null).setPrevKv(true);
     TxnRequest request =
         TxnRequest.newBuilder()
             .addCompare(isCreatedAt(key, 0))
             .addSuccess(create)
-            .addFailure(takeOver)
+            .addFailure(reuse)
             .addFailure(mayRead)
             .build();
     return store
@@ -244,7 +244,7 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
 
   /**
    * Returns true if the key was deleted as this call had written it: by a client, or with its
-   * lease. Otherwise another call has taken the place over and may have given it up, or the history
+   * lease. Otherwise another call has reused the place and may have given it up, or the history
    * that would tell is compacted. A new attempt to enter then shows whether the lease lives.
    */
   private static boolean hasEnded(Place place, WatchResponse deleted) {

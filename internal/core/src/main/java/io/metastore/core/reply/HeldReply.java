@@ -183,10 +183,10 @@ final class HeldReply implements SlowReaders.Unread, AutoCloseable {
   }
 
   @Override
-  public boolean isStalled() {
+  public boolean isStuck() {
     boolean idle = withReader && !progressed;
     progressed = false;
-    return idle && reader.isStalled();
+    return idle && reader.isStuck();
   }
 
   @Override

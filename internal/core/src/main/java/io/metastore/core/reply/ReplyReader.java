@@ -10,5 +10,5 @@ public interface ReplyReader {
    * Returns true if the client has taken no byte since the last call, about a second ago. A wait
    * that the member has caused does not count.
    */
-  boolean isStalled();
+  boolean isStuck();
 }

@@ -41,8 +41,8 @@ final class BufferedStream implements ServedWatchStream {
   private boolean scheduled;
   private boolean askedForMore = true;
   // True if the client has taken nothing for a long time. It receives no events until it does.
-  private boolean stalled;
-  private boolean checkedForStall;
+  private boolean stuck;
+  private boolean checkedIfStuck;
   private boolean closed;
   private @Nullable ErrorCode ending;
 
@@ -162,7 +162,7 @@ final class BufferedStream implements ServedWatchStream {
   }
 
   private boolean hasRoom(int charge) {
-    return !stalled && !isEnded() && outbox.hasRoom(charge, receiver);
+    return !stuck && !isEnded() && outbox.hasRoom(charge, receiver);
   }
 
   private void enqueue(Outgoing.Events events) {
@@ -215,7 +215,7 @@ final class BufferedStream implements ServedWatchStream {
 
   private void notice(Runnable adding) {
     // Notices must not pile up for a client that takes nothing.
-    if (!isEnded() && !stalled && (outbox.size() == 0 || receiver.isReady())) {
+    if (!isEnded() && !stuck && (outbox.size() == 0 || receiver.isReady())) {
       adding.run();
       schedule();
     }
@@ -333,14 +333,14 @@ final class BufferedStream implements ServedWatchStream {
   private void endTurn() {
     scheduled = false;
     if (outbox.size() > 0) {
-      if (!checkedForStall) {
-        checkedForStall = true;
+      if (!checkedIfStuck) {
+        checkedIfStuck = true;
         hub.post(new HubMessage.Backlogged(this, sent));
       }
       return;
     }
     if (receiver.isReady()) {
-      stalled = false;
+      stuck = false;
       if (watches.hasParked()) {
         hub.post(new HubMessage.Resumed(this, hub.latest()));
       }
@@ -360,18 +360,18 @@ final class BufferedStream implements ServedWatchStream {
    * @param unsynced receives the watchers that are no longer synced
    * @return the number of responses sent so far, or -1 if the stream needs no further checks
    */
-  long checkStall(long sentThen, List<Watcher> unsynced) {
+  long checkStuck(long sentThen, List<Watcher> unsynced) {
     return underLock(
         () -> {
           if (closed || outbox.size() == 0) {
-            checkedForStall = false;
+            checkedIfStuck = false;
             return -1L;
           }
           if (sent != sentThen || receiver.isReady()) {
             return sent;
           }
-          checkedForStall = false;
-          stalled = true;
+          checkedIfStuck = false;
+          stuck = true;
           outbox.dropAllEvents(events -> watches.rewind(events, unsynced));
           return -1L;
         });

@@ -89,7 +89,7 @@ final class Dispatcher {
       case HubMessage.Resumed resumed ->
           resumed.stream().resume().forEach(watch -> syncOrCatchUp(watch, resumed.published()));
       case HubMessage.Backlogged backlogged ->
-          timers.checkForStall(backlogged.stream(), backlogged.sent());
+          timers.checkIfStuck(backlogged.stream(), backlogged.sent());
       case HubMessage.ProgressRequested asked -> asked.stream().reportProgressOfAll(position);
       case HubMessage.HandoverRequested asked ->
           asked.stream().handOverAt(position, asked.silent());

@@ -31,7 +31,7 @@ final class Timers {
   private record Due(BufferedStream stream, long atNanos, long intervalNanos, long number) {}
 
   private final long intervalNanos;
-  private final long stalledAfterNanos;
+  private final long stuckAfterNanos;
   private final NavigableSet<Due> notices =
       new TreeSet<>(
           Comparator.<Due>comparingLong(due -> due.atNanos() - originNanos())
@@ -44,7 +44,7 @@ final class Timers {
 
   Timers(WatchHubOptions options) {
     intervalNanos = options.progressInterval().toNanos();
-    stalledAfterNanos = options.stalledAfter().toNanos();
+    stuckAfterNanos = options.stuckAfter().toNanos();
     nextLookNanos = originNanos;
   }
 
@@ -76,9 +76,9 @@ final class Timers {
   }
 
   /** Starts checks of a stream whose client does not take the waiting responses. */
-  void checkForStall(BufferedStream stream, long sent) {
+  void checkIfStuck(BufferedStream stream, long sent) {
     if (backlogged.isEmpty()) {
-      nextLookNanos = System.nanoTime() + stalledAfterNanos;
+      nextLookNanos = System.nanoTime() + stuckAfterNanos;
     }
     backlogged.put(stream, sent);
   }
@@ -115,17 +115,17 @@ final class Timers {
       }
     }
     if (!backlogged.isEmpty() && nextLookNanos - now <= 0) {
-      nextLookNanos = now + stalledAfterNanos;
-      checkStalls(unsync);
+      nextLookNanos = now + stuckAfterNanos;
+      checkStuck(unsync);
     }
   }
 
-  private void checkStalls(Consumer<Watcher> unsync) {
+  private void checkStuck(Consumer<Watcher> unsync) {
     List<Watcher> unsynced = new ArrayList<>();
     Iterator<Map.Entry<BufferedStream, Long>> entries = backlogged.entrySet().iterator();
     while (entries.hasNext()) {
       Map.Entry<BufferedStream, Long> entry = entries.next();
-      long sent = entry.getKey().checkStall(entry.getValue(), unsynced);
+      long sent = entry.getKey().checkStuck(entry.getValue(), unsynced);
       if (sent < 0) {
         entries.remove();
       } else {

@@ -147,7 +147,7 @@ final class LocksTest {
     return new Lagging(call, rig.deleteBeforeLaggingWaiter("a/2"));
   }
 
-  private void takeOverAndGiveUp() {
+  private void reuseAndGiveUp() {
     lock(3).cancel(false);
     rig.awaitKeys("a/1");
   }
@@ -164,14 +164,14 @@ final class LocksTest {
   @Test
   void laggingWaiterWaitsOnIfAnotherCallHasGivenItsPlaceUp() throws Exception {
     Lagging waiter = laggingWaiter();
-    takeOverAndGiveUp();
+    reuseAndGiveUp();
     assertWaitsOn(waiter);
   }
 
   @Test
   void laggingWaiterWaitsOnIfTheEndOfItsPlaceIsCompacted() throws Exception {
     Lagging waiter = laggingWaiter();
-    takeOverAndGiveUp();
+    reuseAndGiveUp();
     rig.compact();
     assertWaitsOn(waiter);
   }
@@ -179,7 +179,7 @@ final class LocksTest {
   @Test
   void laggingWaiterSharesThePlaceThatAThirdCallHasTaken() throws Exception {
     Lagging waiter = laggingWaiter();
-    takeOverAndGiveUp();
+    reuseAndGiveUp();
     CompletableFuture<LockResponse> third = lock(3);
     waiter.caughtUp().complete(null);
     unlock("a/1");
@@ -189,7 +189,7 @@ final class LocksTest {
   @Test
   void laggingWaiterFailsIfItsLeaseHasEndedAfterItsPlace() throws Exception {
     Lagging waiter = laggingWaiter();
-    takeOverAndGiveUp();
+    reuseAndGiveUp();
     rig.revoke(3);
     waiter.caughtUp().complete(null);
     assertEquals(ErrorCode.SESSION_EXPIRED, refusal(waiter.call()));

@@ -55,17 +55,17 @@ final class BufferedStreamTest {
     return stream.offerHistory(watch, from, through, EVENTS, 1000);
   }
 
-  /** Makes the stream stalled, as if its client had taken nothing for a long time. */
-  private List<Watcher> stall() {
+  /** Makes the stream stuck, as if its client had taken nothing for a long time. */
+  private List<Watcher> getStuck() {
     List<Watcher> unsynced = new ArrayList<>();
-    stream.checkStall(1, unsynced);
+    stream.checkStuck(1, unsynced);
     return unsynced;
   }
 
   @Test
   void anOfferIsRefusedAfterTheEventsBeforeItWereDropped() {
     assertEquals(CatchUpResult.ADVANCED, offer(2, 5));
-    stall();
+    getStuck();
     assertEquals(2, stream.positionOf(watch));
     assertEquals(CatchUpResult.MOVED, offer(6, 9));
     assertEquals(
@@ -76,9 +76,9 @@ final class BufferedStreamTest {
   }
 
   @Test
-  void aStalledStreamGetsNoEventsUntilItsClientContinues() throws Exception {
+  void aStuckStreamGetsNoEventsUntilItsClientContinues() throws Exception {
     assertEquals(CatchUpResult.ADVANCED, offer(2, 5));
-    stall();
+    getStuck();
     assertEquals(0, hub.statistics().waitingBytes());
     assertEquals(CatchUpResult.GONE, offer(2, 5));
     assertEquals(Watcher.State.PARKED, watch.state);
@@ -97,7 +97,7 @@ final class BufferedStreamTest {
     assertTrue(stream.sync(watch, 1, List.of(), 0));
     assertTrue(stream.offerLive(watch, 2, 4, EVENTS, 1000));
     assertTrue(stream.offerLive(watch, 5, 6, EVENTS, 1000));
-    assertEquals(List.of(watch), stall());
+    assertEquals(List.of(watch), getStuck());
     assertFalse(stream.offerLive(watch, 7, 7, EVENTS, 1000));
     assertEquals(List.of(watch), stream.resume());
     assertEquals(2, stream.positionOf(watch));
@@ -139,7 +139,7 @@ final class BufferedStreamTest {
     client.take(1);
     stream.reportProgressOfAll(4);
     client.stop();
-    stall();
+    getStuck();
     client.go();
     stream.drain();
     assertEquals(0, client.unread());
@@ -224,7 +224,7 @@ final class BufferedStreamTest {
     client.take(1);
     stream.handOverAt(4, false);
     client.stop();
-    stall();
+    getStuck();
     client.go();
     stream.drain();
     assertEquals(Optional.empty(), client.ended());

@@ -113,10 +113,10 @@ record MemberFindings(
       add(CRITICAL, "no leader", "Member {} knows no leader", remedy);
     }
     for (String error : status.getErrorsList()) {
-      if (error.equals(StatusTexts.STALLED)) {
+      if (error.equals(StatusTexts.LAGGING)) {
         add(
             ifVoter(),
-            "stalled",
+            "lags",
             "Member {} cannot reach its leader or is far behind it",
             "Its writes time out. Check its network to the leader's peer URL, or let it catch up.");
       } else if (!error.equals(ErrorCode.NO_LEADER.text())

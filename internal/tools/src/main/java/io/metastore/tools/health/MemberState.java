@@ -39,7 +39,7 @@ public record MemberState(
 
   /** Returns true if a member with this status cannot serve for lack of its leader. */
   public static boolean lacksLeader(StatusResponse status) {
-    return status.getLeader() == 0 || status.getErrorsList().contains(StatusTexts.STALLED);
+    return status.getLeader() == 0 || status.getErrorsList().contains(StatusTexts.LAGGING);
   }
 
   /** Returns the name of a member, or its id if it has never started. */

@@ -61,7 +61,7 @@ final class ClusterHealthTest {
   void aClusterThatServesButNeedsAttentionIsDegraded() {
     assertVerdict(Level.HEALTHY, "]", answer(4000, 1, "3.7.1"));
     assertVerdict(
-        Level.DEGRADED, "\"Member n2 cannot reach its leader", reporting(StatusTexts.STALLED));
+        Level.DEGRADED, "\"Member n2 cannot reach its leader", reporting(StatusTexts.LAGGING));
     assertVerdict(
         Level.DEGRADED, "\"Member n2 is 5001 log entries behind", answer(3999, 1, "3.7.1"));
     assertVerdict(

@@ -120,9 +120,9 @@ final class ClusterFindingsTest {
 
   @Test
   void aFollowerThatCannotServeIsCritical() {
-    Entry.Builder stalled = member(2, 1, 1, 10);
-    stalled.getReportBuilder().getStatusBuilder().addErrors(StatusTexts.STALLED);
-    ClusterReport.Builder cluster = cluster(member(1, 1, 1, 10), stalled);
+    Entry.Builder lagging = member(2, 1, 1, 10);
+    lagging.getReportBuilder().getStatusBuilder().addErrors(StatusTexts.LAGGING);
+    ClusterReport.Builder cluster = cluster(member(1, 1, 1, 10), lagging);
     assertEquals(
         List.of("Member n2 cannot reach its leader or is far behind it"), summaries(cluster));
     ClusterFindings findings = judge(cluster);

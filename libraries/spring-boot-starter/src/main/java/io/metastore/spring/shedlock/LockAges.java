@@ -20,7 +20,9 @@ import java.util.function.LongSupplier;
  * </pre>
  */
 final class LockAges {
-  /** Bound for programs that make up names of locks. To forget an age only delays a takeover. */
+  /**
+   * Bound for programs that make up names of locks. To forget an age only delays the next holder.
+   */
   private static final int KEYS_MAX = 10_000;
 
   /** The period had at least this age at this time of the clock. */

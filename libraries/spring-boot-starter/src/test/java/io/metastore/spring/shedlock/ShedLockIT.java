@@ -249,7 +249,7 @@ final class ShedLockIT {
           Await.answer("the lease", () -> store.leaseStatus(lease)).orElseThrow().remaining();
       assertTrue(remaining.compareTo(ofMinutes(20)) > 0, "the lease began again: " + remaining);
       newcomer.after(ofSeconds(1));
-      Await.until("the takeover", () -> !Await.answer("the store", newcomer::isRefused));
+      Await.until("the next holder", () -> !Await.answer("the store", newcomer::isRefused));
     }
   }
 

@@ -11,7 +11,7 @@ import { Failure } from './states.js';
 /** @import {Notation} from '../core/formats.js' */
 /** @typedef {{notation: Notation, text: string}} Typed */
 
-/** A larger file would stall the tab. */
+/** A larger file would freeze the tab. */
 const FILE_BYTES_MAX = 4 << 20;
 const NOTATIONS = {
   lf: { option: 'Text with LF', title: 'Value' },

@@ -78,7 +78,7 @@ public final class Failover {
     }
   }
 
-  /** Tries until the leader is back, another term has begun, or the election timeout takes over. */
+  /** Tries until the leader is back, another term has begun, or the election timeout has passed. */
   private void replace(RaftServer.Division division, Absence absence)
       throws IOException, InterruptedException {
     long end =

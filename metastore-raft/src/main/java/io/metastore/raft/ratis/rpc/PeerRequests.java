@@ -94,7 +94,7 @@ public final class PeerRequests {
         peers.receivers().election().run();
         yield done(vote);
       }
-      case ELECTION -> done(takeOver(from, StartLeaderElectionRequestProto.parseFrom(body)));
+      case ELECTION -> done(acceptTransfer(from, StartLeaderElectionRequestProto.parseFrom(body)));
       case SNAPSHOT -> done(install(from, InstallSnapshotRequestProto.parseFrom(body)));
       case READ_INDEX -> {
         Confirmation asker = Confirmation.parse(body);
@@ -167,7 +167,7 @@ public final class PeerRequests {
   }
 
   /** Makes this member a candidate, because its leader transfers the leadership. */
-  private byte[] takeOver(Greeting from, StartLeaderElectionRequestProto request)
+  private byte[] acceptTransfer(Greeting from, StartLeaderElectionRequestProto request)
       throws IOException {
     gate.check(from, request.getServerRequest());
     if (retired) {

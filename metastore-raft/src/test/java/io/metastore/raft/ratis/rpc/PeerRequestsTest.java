@@ -249,7 +249,7 @@ class PeerRequestsTest {
     assertEquals(4, follower.division().getRaftLog().getFlushIndex());
   }
 
-  private CompletableFuture<byte[]> takeOver() throws IOException {
+  private CompletableFuture<byte[]> acceptTransfer() throws IOException {
     return follower.handle(
         2,
         RequestKind.ELECTION,
@@ -262,7 +262,7 @@ class PeerRequestsTest {
   void aMemberWhoseDiskStallsRefusesTheLeadership() throws Exception {
     append(first());
     follower.electable = false;
-    assertThrows(ServerNotReadyException.class, this::takeOver);
+    assertThrows(ServerNotReadyException.class, this::acceptTransfer);
   }
 
   @Test
@@ -275,7 +275,7 @@ class PeerRequestsTest {
     assertFalse(peers.mayCampaign());
     assertEquals(
         "this member stops",
-        assertThrows(ServerNotReadyException.class, this::takeOver).getMessage());
+        assertThrows(ServerNotReadyException.class, this::acceptTransfer).getMessage());
     assertTrue(
         follower
             .vote(candidacy(3, 2).setCandidateLastEntry(TermIndex.valueOf(1, 9).toProto()))
@@ -293,14 +293,14 @@ class PeerRequestsTest {
     append(entries(2, 1, joint.build()));
     assertEquals(
         "the members of the cluster are changing",
-        assertThrows(ServerNotReadyException.class, this::takeOver).getMessage());
+        assertThrows(ServerNotReadyException.class, this::acceptTransfer).getMessage());
   }
 
   @Test
   void aMemberRefusesTheLeadershipUntilItsEntriesAreOnDisk() throws Exception {
     var unused = stallDisk();
     CompletableFuture<AppendEntriesReplyProto> reply = follower.append(first());
-    assertThrows(ServerNotReadyException.class, this::takeOver);
+    assertThrows(ServerNotReadyException.class, this::acceptTransfer);
     assertFalse(reply.isDone());
   }
 

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Snapshot on its way to a client. A thread of the {@link SnapshotSender} writes it, and waits with
  * each piece until the client requests one. That thread holds a view, which keeps old data on the
- * disk. So it gives up on a client that stalls, and when the member needs the room.
+ * disk. So it gives up on a client that stops reading, and when the member needs the room.
  */
 final class RunningSnapshot implements SnapshotStream {
   private static final Logger LOG = LoggerFactory.getLogger(RunningSnapshot.class);
@@ -35,7 +35,7 @@ final class RunningSnapshot implements SnapshotStream {
   private final SnapshotSender sender;
   private final SnapshotRequest request;
   private final String version;
-  private final Duration stallMax;
+  private final Duration idleMax;
   // Whoever sets this must tell the sender of the end.
   private final AtomicBoolean begun = new AtomicBoolean();
   // A permit for each request, and for the end.
@@ -48,14 +48,14 @@ final class RunningSnapshot implements SnapshotStream {
    * Creates a snapshot.
    *
    * @param version of the server; only etcd's format states it
-   * @param stallMax longest wait for the client's next request
+   * @param idleMax longest wait for the client's next request
    */
   RunningSnapshot(
-      SnapshotSender sender, SnapshotRequest request, String version, Duration stallMax) {
+      SnapshotSender sender, SnapshotRequest request, String version, Duration idleMax) {
     this.sender = sender;
     this.request = request;
     this.version = request.getMetastoreFormat() ? "" : version;
-    this.stallMax = stallMax;
+    this.idleMax = idleMax;
   }
 
   @Override
@@ -121,8 +121,8 @@ final class RunningSnapshot implements SnapshotStream {
 
   private void awaitRequest() throws IOException {
     try {
-      if (!requests.tryAcquire(stallMax.toNanos(), TimeUnit.NANOSECONDS)) {
-        throw new IOException("the client has stalled for " + stallMax.toSeconds() + " s");
+      if (!requests.tryAcquire(idleMax.toNanos(), TimeUnit.NANOSECONDS)) {
+        throw new IOException("the client has taken nothing for " + idleMax.toSeconds() + " s");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

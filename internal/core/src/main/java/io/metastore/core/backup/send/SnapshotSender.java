@@ -44,7 +44,7 @@ public final class SnapshotSender implements AutoCloseable {
   static final int SNAPSHOTS_MAX = 4;
 
   /** Longest wait for a client to take the next piece. */
-  private static final Duration STALL_MAX = Duration.ofMinutes(1);
+  private static final Duration IDLE_MAX = Duration.ofMinutes(1);
 
   /** While memory is scarce, a sort gets this fraction of its usual memory. */
   private static final int SORT_DIVISOR_MAX = 8;
@@ -132,14 +132,14 @@ public final class SnapshotSender implements AutoCloseable {
    *     one
    */
   public SnapshotStream open(SnapshotRequest request, String version) {
-    return open(request, version, STALL_MAX);
+    return open(request, version, IDLE_MAX);
   }
 
-  SnapshotStream open(SnapshotRequest request, String version, Duration stallMax) {
+  SnapshotStream open(SnapshotRequest request, String version, Duration idleMax) {
     if (!free.tryAcquire()) {
       return new Refused();
     }
-    RunningSnapshot snapshot = new RunningSnapshot(this, request, version, stallMax);
+    RunningSnapshot snapshot = new RunningSnapshot(this, request, version, idleMax);
     running.add(snapshot);
     return snapshot;
   }

@@ -172,12 +172,12 @@ final class SnapshotSenderTest {
   }
 
   @Test
-  void stalledClientLosesItsView() {
+  void stuckClientLosesItsView() {
     try (SnapshotStream snapshot = sender.open(ETCD, "3.6.0", Duration.ZERO)) {
       var unused = snapshot.next().join();
       Await.until("only the published view is open", () -> engine.openViews() == 1);
       Throwable failure = assertThrows(CompletionException.class, snapshot.next()::join);
-      assertTrue(failure.toString().contains("stalled"), failure::toString);
+      assertTrue(failure.toString().contains("has taken nothing"), failure::toString);
     }
   }
 

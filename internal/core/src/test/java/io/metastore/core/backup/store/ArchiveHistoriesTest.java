@@ -150,7 +150,7 @@ final class ArchiveHistoriesTest {
   @Test
   void theTimeOfACopyStaysRefusedAfterARestoreAndAPromotion() throws IOException {
     ArchivingCluster copy = displace();
-    production.restore(production.revision(), 0).takeOver().run(1, true);
+    production.restore(production.revision(), 0).takeMainLine().run(1, true);
     assertLastTimeRefused(copy);
     promote();
     assertLastTimeRefused(copy);
@@ -196,10 +196,10 @@ final class ArchiveHistoriesTest {
   void anInterruptedPromotionBesideTwoRestoredClustersLeavesNoThirdChoice() throws IOException {
     ArchivingCluster second = production.restore(3, 0);
     second.clockMillis = production.clockMillis;
-    second.takeOver().run(2, true);
+    second.takeMainLine().run(2, true);
     ArchivingCluster third = second.restore(second.revision(), 0);
     third.clockMillis = second.clockMillis;
-    third.takeOver().run(1, true);
+    third.takeMainLine().run(1, true);
     second.run(1, true);
     ArchiveChoice choice = ArchiveChoice.in(archive);
     String obstacle = third.series.name() + "/manifest-decision-0000000003-person";
@@ -215,9 +215,9 @@ final class ArchiveHistoriesTest {
   @ValueSource(strings = {"restarted", "after a gap", "restored"})
   void aPromotionDemotesEveryDrillThatTookOverMeanwhile(String how) throws IOException {
     String oldest = production.series.name();
-    ArchivingCluster first = production.restore(production.revision(), 0).takeOver();
+    ArchivingCluster first = production.restore(production.revision(), 0).takeMainLine();
     first.run(20, true);
-    first.restore(first.revision(), 0).takeOver().run(2, true);
+    first.restore(first.revision(), 0).takeMainLine().run(2, true);
     if (how.equals("after a gap")) {
       production.begin(1);
       production.snapshot();
@@ -266,10 +266,10 @@ final class ArchiveHistoriesTest {
   void anInterruptedPromotionBesideASlowClockLeavesNoThirdChoice() throws IOException {
     ArchivingCluster second = production.restore(3, 0);
     second.clockMillis = production.clockMillis + 3_600_000;
-    second.takeOver().run(2, true);
+    second.takeMainLine().run(2, true);
     ArchivingCluster third = second.restore(second.revision(), 0);
     third.clockMillis = production.clockMillis;
-    third.takeOver().run(1, true);
+    third.takeMainLine().run(1, true);
     ArchiveChoice choice = ArchiveChoice.in(archive);
     String obstacle = second.series.name() + "/manifest-decision-0000000003-person";
     target.files.put(obstacle, new byte[0]);
@@ -331,7 +331,7 @@ final class ArchiveHistoriesTest {
   @Test
   void aRevisionOfTwoClustersIsRefusedUnlessOneBeganWithIt() throws IOException {
     ArchivingCluster first = production;
-    production = first.restore(3, 0).takeOver();
+    production = first.restore(3, 0).takeMainLine();
     production.run(5, true);
     assertTrue(first.owns(chosen(RestorePoint.atRevision(3))));
     assertTrue(production.owns(chosen(RestorePoint.atRevision(7))));
@@ -343,7 +343,7 @@ final class ArchiveHistoriesTest {
 
   @Test
   void aRevisionThatTheRestoredClusterHasDroppedDoesNotComeFromTheOldOne() throws IOException {
-    production = production.restore(3, 0).takeOver();
+    production = production.restore(3, 0).takeMainLine();
     for (int i = 0; i < 4; i++) {
       production.run(5, true);
       production.snapshot();
@@ -357,7 +357,7 @@ final class ArchiveHistoriesTest {
   void aTimeOfTwoClustersIsRefused() throws IOException {
     ArchivingCluster next = production.restore(3, 1000);
     next.clockMillis = production.clockMillis - 3000;
-    next.takeOver().run(5, true);
+    next.takeMainLine().run(5, true);
     var time = RestorePoint.atTime(Instant.ofEpochMilli(production.clockMillis - 1000));
     assertThrows(BackupException.class, () -> chosen(time));
   }
@@ -365,7 +365,7 @@ final class ArchiveHistoriesTest {
   @Test
   void aReplacedClusterThatComesBackNeedsAPerson() throws IOException {
     ArchivingCluster paused = production;
-    production = production.restore(3, 0).takeOver();
+    production = production.restore(3, 0).takeMainLine();
     production.run(ArchivingCluster.SILENCE_SECONDS, true);
     assertChosen();
     paused.run(1, false);
@@ -400,7 +400,7 @@ final class ArchiveHistoriesTest {
 
   @Test
   void aDamagedDecisionLeavesADoubt() throws IOException {
-    production = production.restore(3, 0).takeOver();
+    production = production.restore(3, 0).takeMainLine();
     target.files.replaceAll(
         (name, bytes) -> name.contains("decision") ? Arrays.copyOf(bytes, 20) : bytes);
     assertRefused();
@@ -410,7 +410,7 @@ final class ArchiveHistoriesTest {
   @Test
   void aPromotionEndsTheDoubtIfTheOnlyDecisionLeftIsDamaged() throws IOException {
     ArchivingCluster first = production;
-    production = first.restore(3, 0).takeOver();
+    production = first.restore(3, 0).takeMainLine();
     promote();
     promote();
     production = first;
@@ -480,7 +480,7 @@ final class ArchiveHistoriesTest {
   void aForcedClusterTakesOver() throws IOException {
     ArchivingCluster forced = production.force();
     production.run(2, true);
-    production = forced.takeOver();
+    production = forced.takeMainLine();
     assertChosen();
   }
 
@@ -528,7 +528,7 @@ final class ArchiveHistoriesTest {
   @Test
   void aLongDrillDoesNotDisplaceAnIdleClusterOfAnEarlierRelease() throws IOException {
     foundWithAnEarlierRelease();
-    production.restore(3, 0).takeOver().run(10, true);
+    production.restore(3, 0).takeMainLine().run(10, true);
     production.run(1, false);
     production.writeOldManifest();
     assertRefused();

@@ -87,7 +87,7 @@ final class ArchiveLinesTest {
     ArchiveSeries old = first.series;
     ArchivingCluster live = first;
     if (which.equals("replaced")) {
-      live = first.restore(first.revision(), 0).takeOver();
+      live = first.restore(first.revision(), 0).takeMainLine();
     } else if (which.equals("gap")) {
       first.begin(2);
       first.snapshot();

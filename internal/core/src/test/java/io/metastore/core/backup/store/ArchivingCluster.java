@@ -224,7 +224,7 @@ final class ArchivingCluster {
   }
 
   /** Starts when the main line has been silent for long. */
-  ArchivingCluster takeOver() throws IOException {
+  ArchivingCluster takeMainLine() throws IOException {
     assertFalse(start().warns(true));
     return this;
   }

@@ -63,7 +63,7 @@ final class MainLineModelTest {
           case 0 -> runBeside(restored());
           case 1 -> runBeside(ArchivingCluster.found(archive, temp, random));
           case 2 -> runBeside(olderCopy());
-          case 3, 4 -> serve(restored().takeOver());
+          case 3, 4 -> serve(restored().takeMainLine());
           case 5 -> recoverAfterAnEmptyStart();
           case 6 -> putBackACopy();
           case 7 -> replaceAClusterThatComesBack();
@@ -198,7 +198,7 @@ final class MainLineModelTest {
     work(empty, true);
     assertTrue(empty.warns(random.nextBoolean()));
     assertRefused(production, empty);
-    serve(restored().takeOver());
+    serve(restored().takeMainLine());
   }
 
   private void putBackACopy() throws IOException {
@@ -211,7 +211,7 @@ final class MainLineModelTest {
 
   private void replaceAClusterThatComesBack() throws IOException {
     ArchivingCluster old = production;
-    serve(restored().takeOver());
+    serve(restored().takeMainLine());
     production.run(SILENCE_SECONDS, true);
     work(old, random.nextBoolean());
     assertTrue(old.warns(false) && production.warns(false));

@@ -4,10 +4,10 @@ import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.app.config.ConfigException;
 import io.metastore.app.config.Dialect;
 import io.metastore.app.config.ServerConfig;
+import io.metastore.backup.etcd.AdoptionMark;
 import io.metastore.backup.etcd.DatabasePlaceholder;
 import io.metastore.backup.etcd.EtcdDirectory;
 import io.metastore.backup.etcd.RestoredCluster;
-import io.metastore.backup.etcd.TakeoverMark;
 import io.metastore.raft.backup.LoadedStore;
 import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.backup.StoppedMember;
@@ -34,13 +34,13 @@ import org.slf4j.LoggerFactory;
  * leaves an unfinished restore, which the next start repeats. The snapshot may lack writes, so the
  * revision jumps as in every restore. Stateless.
  */
-final class EtcdTakeover {
-  private static final Logger LOG = LoggerFactory.getLogger(EtcdTakeover.class);
+final class EtcdAdoption {
+  private static final Logger LOG = LoggerFactory.getLogger(EtcdAdoption.class);
 
-  private EtcdTakeover() {}
+  private EtcdAdoption() {}
 
   /**
-   * Takes over a server's directory, if it is freshly restored.
+   * Adopts a server's directory, if it is freshly restored.
    *
    * @return true if the folder {@code member} is known to have no data of etcd that are not served
    * @throws ConfigException if a member's own data would hide a later restore
@@ -57,7 +57,7 @@ final class EtcdTakeover {
     if (!EtcdDirectory.isOne(directory)) {
       return false;
     }
-    if (used && TakeoverMark.holds(directory)) {
+    if (used && AdoptionMark.holds(directory)) {
       return true;
     }
     Path wal = EtcdDirectory.wal(directory, config.engine().log().directory().orElse(directory));
@@ -68,7 +68,7 @@ final class EtcdTakeover {
     if (used
         && (replaced
             || restored.isPresent()
-            || TakeoverMark.exists(directory)
+            || AdoptionMark.exists(directory)
             || hasFormerFiles(directory))) {
       throw new ConfigException(
           ("%s: has a member's data, and other data of etcd in member/snap and member/wal. To start from etcd's data, move"
@@ -84,8 +84,8 @@ final class EtcdTakeover {
           .addKeyValue("data-dir", directory)
           .addKeyValue("revision", etcd.contents().header().getRevision())
           .addKeyValue("members", new TreeMap<>(restore.cluster().initialCluster()))
-          .log("taking over a restored snapshot of etcd");
-      TakeoverMark.write(directory);
+          .log("adopting a restored snapshot of etcd");
+      AdoptionMark.write(directory);
       var unused = restore.run(etcd.contents(), MemberRestore.JUMP);
     }
     return true;
@@ -124,10 +124,10 @@ final class EtcdTakeover {
   }
 
   /**
-   * Leaves a placeholder instead of etcd's database, after a takeover and under the name etcd. The
+   * Leaves a placeholder instead of etcd's database, after an adoption and under the name etcd. The
    * member does not need it, so most failures are only logged.
    *
-   * @throws StartException if an earlier release would take the same data over again
+   * @throws StartException if an earlier release would adopt the same data again
    */
   static void leavePlaceholder(ServerConfig config, Dialect dialect) throws StartException {
     Path directory = config.member().namedDirectory();
@@ -135,7 +135,7 @@ final class EtcdTakeover {
     boolean wanted =
         dialect == Dialect.ETCD
             || isInside(config)
-            || TakeoverMark.exists(directory)
+            || AdoptionMark.exists(directory)
             || hasFormerFiles(directory);
     if (!wanted || !StoppedMember.isIn(home)) {
       return;
@@ -179,7 +179,7 @@ final class EtcdTakeover {
         : List.of();
   }
 
-  /** Returns true if a takeover has moved etcd's files aside. */
+  /** Returns true if an adoption has moved etcd's files aside. */
   static boolean hasFormerFiles(Path directory) {
     return Files.exists(directory.resolve(DatabasePlaceholder.FORMER_FILES))
         || Files.exists(directory.resolve("member").resolve(DatabasePlaceholder.FORMER_FILES));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers on directories that etcd's tool has restored. */
-final class EtcdTakeoverIT {
+final class EtcdAdoptionIT {
   @TempDir private Path folder;
 
   @BeforeEach
@@ -59,7 +59,7 @@ final class EtcdTakeoverIT {
     Map<String, String> database = Tree.contents(member.resolve("snap"));
     Map<String, String> log = Tree.contents(member.resolve("wal"));
     ServerProcess.start(folder, "--name=n1").kill();
-    // As after a crash just before the end of the takeover.
+    // As after a crash just before the end of the adoption.
     Path former = folder.resolve("data/etcd-before-takeover");
     Files.move(member, folder.resolve("placeholder"));
     Files.move(former, member);
@@ -144,7 +144,7 @@ final class EtcdTakeoverIT {
   }
 
   @Test
-  void etcdsFilesAreNoBackupAfterAnyStepOfATakeover() throws Exception {
+  void etcdsFilesAreNoBackupAfterAnyStepOfAnAdoption() throws Exception {
     etcdctl("snapshot", "restore", "saved.db", "--data-dir=data");
     Path member = folder.resolve("data/member");
     ServerProcess.start(folder).kill();

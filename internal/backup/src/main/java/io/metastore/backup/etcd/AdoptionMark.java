@@ -9,14 +9,14 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /**
- * File which says that a member takes over etcd's data in the same data directory. It lies in
- * etcd's folder, and has the size and the time of the database. So it does not hold for the files
- * of another restore, even of the same snapshot. Stateless.
+ * File which says that a member adopts etcd's data in the same data directory. It lies in etcd's
+ * folder, and has the size and the time of the database. So it does not hold for the files of
+ * another restore, even of the same snapshot. Stateless.
  */
-public final class TakeoverMark {
+public final class AdoptionMark {
   static final String FILE = "member/taken-over-by-metastore";
 
-  private TakeoverMark() {}
+  private AdoptionMark() {}
 
   /** Marks etcd's present data, durably. */
   public static void write(Path directory) throws IOException {

@@ -187,7 +187,9 @@ abstract class ClientClusterContract extends ClientKeysContract {
     run("role grant reader read /a --end", "").failed(ExitCodes.USAGE, "add --all");
     assertTrue(run("role grant reader read --all --prefix", "").ok().contains("for all keys"));
     run("role revoke reader --prefix", "").ok();
-    run("role grant reader read /auth/ --prefix").ok();
+    run("role grant reader read /auth/").failed(0, "only for the one key /auth/");
+    run("role revoke reader /auth/").ok();
+    assertEquals("", run("role grant reader read /auth/ --prefix").err());
     run("user grant app reader").ok();
     call()
         .input(Bytes.of("grün"))

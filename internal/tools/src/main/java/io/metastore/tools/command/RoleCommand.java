@@ -6,6 +6,7 @@ import io.metastore.api.KeyPermission.Access;
 import io.metastore.api.Keys;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.OutputRow;
+import io.metastore.tools.terminal.SafeText;
 import java.io.IOException;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -77,7 +78,16 @@ final class RoleCommand extends ClientCommand {
     }
     KeyPermission permission = new KeyPermission(parse(access), keys);
     return change(
-        store -> store.admin().access().grantPermission(role, permission),
+        store -> {
+          store.admin().access().grantPermission(role, permission);
+          if (keys instanceof Keys.One(Bytes one) && key.endsWith("/")) {
+            out()
+                .note(
+                    "This permission is only for the one key "
+                        + SafeText.key(one)
+                        + ". For the keys below it, add --prefix.");
+          }
+        },
         "Granted the permission "
             + (keys.equals(Keys.all()) ? "for all keys " : "")
             + "to "

@@ -43,7 +43,10 @@ public record ReadinessState(
     SERIALIZABLE_READ,
     /** A way to the leader, for writes and linearizable reads. */
     LEADER,
-    /** A store that keeps up with the leader, or to which no leader can give anything newer. */
+    /**
+     * A recent revision at which a watch can begin. With a leader, the store must not lag. Without
+     * one, the store must have caught up before, or its member must expect no leader.
+     */
     WATCH_FROM_NOW
   }
 

@@ -28,7 +28,7 @@ class JavadocIT {
   private static final Pattern WARNING =
       Pattern.compile("(?m)^(?:.*: )?(warning|error): (?!no @(param|return|throws)\\b).*$");
 
-  // A line that counts the tags which are not there is none of these.
+  // The last lines of javadoc, such as "12 warnings". That count includes the ignored missing tags.
   private static final Pattern COUNT = Pattern.compile("\\d+ (warning|error)s?");
 
   @Test

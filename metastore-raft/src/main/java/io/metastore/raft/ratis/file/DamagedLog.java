@@ -31,7 +31,7 @@ public record DamagedLog(Path member) {
    * What the store knows about the log.
    *
    * @param applied last entry that the store has durably
-   * @param had see {@link LogFiles#requireAll}
+   * @param had index of an entry that the log once had; a log that ends before it has lost entries
    * @param alone true if no other member relies on entries that this one has not applied
    * @param standAlone records durably that the store needs no entry in the log
    */

@@ -91,7 +91,7 @@ final class ReadBarrierTest {
 
   /** Otherwise steady reads keep one event loop, or the apply thread, from its own work. */
   @Test
-  void aThreadOfAnOnlyVoterDoesNotTakeOverTheReadsThatComeWhileItReads() {
+  void aThreadOfAnOnlyVoterDoesNotServeTheReadsThatComeWhileItReads() {
     ReadBarrier barrier = barrier(10, LONG);
     List<CompletableFuture<Void>> duringRound = new ArrayList<>();
     log.onRound =

@@ -2,6 +2,7 @@ package io.metastore.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.Status;
 import io.metastore.api.storage.StorageEngineProvider;
@@ -106,6 +107,41 @@ final class PluginModulesIT {
             folder,
             Map.of(),
             Command.metastore("engines", "--plugins-dir=plugins", "modular", "plain"));
+    assertEquals(0, engines.exitCode(), engines::toString);
+  }
+
+  @Test
+  void theOptionForNativeCodeReachesAModule() throws Exception {
+    assumeTrue(Runtime.version().feature() >= 22, "earlier JVMs restrict no native code");
+    String print =
+        """
+    try {
+      Object enabled = Module.class.getMethod("isNativeAccessEnabled").invoke(getClass().getModule());
+      System.out.println("native " + enabled);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
+    """;
+    new PluginJar(folder).engine(folder.resolve("plugins/a/a.jar"), "a", "disk", "", print);
+
+    for (boolean given : List.of(true, false)) {
+      Command engines =
+          Command.run(
+              folder,
+              Map.of("METASTORE_JAVA_OPTS", given ? "--enable-native-access=ALL-UNNAMED" : ""),
+              Command.metastore("engines", "--plugins-dir=plugins", "disk"));
+      assertTrue(engines.output().contains("native " + given), engines::toString);
+    }
+  }
+
+  @Test
+  void aModuleMayOfferItsEngineByAMethod() throws Exception {
+    // The brace ends the constructor.
+    String method = "} public static StorageEngineProvider provider() { return new Provider();";
+    new PluginJar(folder).engine(folder.resolve("plugins/a/a.jar"), "a", "disk", "", method);
+    Command engines =
+        Command.run(
+            folder, Map.of(), Command.metastore("engines", "--plugins-dir=plugins", "disk"));
     assertEquals(0, engines.exitCode(), engines::toString);
   }
 

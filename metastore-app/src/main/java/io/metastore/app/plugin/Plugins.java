@@ -151,9 +151,10 @@ final class Plugins {
     PluginContext context = new PluginContext(loader.context());
     List<Found> engines = new ArrayList<>();
     for (var found : ServiceLoader.load(StorageEngineProvider.class, loader).stream().toList()) {
-      // The loader may see the server's engines too.
-      if (loader.equals(found.type().getClassLoader())) {
-        var provider = new PluginProvider(found.get(), context, version(jars, found.type()));
+      // The loader may see the server's engines too. A method provider() may return the interface.
+      if (found.type().isInterface() || loader.equals(found.type().getClassLoader())) {
+        StorageEngineProvider own = found.get();
+        var provider = new PluginProvider(own, context, version(jars, own.getClass()));
         engines.add(new Engine(folder, InstalledEngines.checked(provider)));
       }
     }
@@ -162,9 +163,8 @@ final class Plugins {
 
   private static Optional<String> version(List<JarContents> jars, Class<?> provider) {
     return jars.stream()
-        .filter(
-            jar ->
-                jar.providers().values().stream().anyMatch(all -> all.contains(provider.getName())))
+        .filter(jar -> jar.providers().containsKey(StorageEngineProvider.class.getName()))
+        .filter(jar -> jar.packages().contains(provider.getPackageName()))
         .findFirst()
         .flatMap(JarContents::module)
         .flatMap(module -> module.descriptor().rawVersion());

@@ -22,13 +22,13 @@ const plain = (text) => html`<bdi>${escaped(text, false)}</bdi>`;
 /** Sets the commands in a sentence as code. @param {string} text */
 const sentence = (text) => text.split(/`([^`]+)`/).map((part, i) => (i % 2 ? html`<code>${plain(part)}</code>` : plain(part)));
 
-/** Behind a proxy, a member of an earlier release may answer without a description. @param {Happening} event */
-const item = ({ time, member, severity, reason, description }) => html`
+/**  @param {Happening} event */
+const item = ({ time, member, severity, description }) => html`
   <li>
     <time class="muted tight" datetime=${time} title=${ago(time)}>${localTime(time)}</time>
     <strong>${plain(member)}</strong>
     <div>
-      ${severity !== 'info' && html`<span class="badge ${severity}">${severity}</span> `}${sentence(description ?? reason)}
+      ${severity !== 'info' && html`<span class="badge ${severity}">${severity}</span> `}${sentence(description)}
     </div>
   </li>
 `;

@@ -5,6 +5,7 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,7 +41,11 @@ final class BatchCommand extends CheckedCommand {
   @Override
   int run() {
     try (InputStream in = file == null ? System.in : new FileInputStream(file.toFile())) {
-      return run(new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)));
+      return run(
+          new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder())));
+    } catch (CharacterCodingException e) {
+      command().getErr().println("bench: the commands are not UTF-8: save them as UTF-8");
+      return INVALID;
     } catch (IOException e) {
       command().getErr().println("bench: cannot read the commands: " + e.getMessage());
       return INVALID;

@@ -1,10 +1,7 @@
 package io.metastore.tools;
 
 import io.metastore.client.RemoteSnapshot;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -50,15 +47,11 @@ public final class ProgressLine implements RemoteSnapshot.Progress, AutoCloseabl
     }
   }
 
-  /** Returns true if a file descriptor of this process is a terminal. Needs Linux. */
+  /**
+   * Returns true if a file descriptor of this process is a terminal. The start script lists those.
+   */
   public static boolean isTerminal(int descriptor) {
-    try {
-      return Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor))
-          .toString()
-          .matches("/dev/(pts/\\d+|tty\\w*|console)");
-    } catch (IOException e) {
-      return false;
-    }
+    return System.getProperty("metastore.terminals", "").contains(Integer.toString(descriptor));
   }
 
   @Override

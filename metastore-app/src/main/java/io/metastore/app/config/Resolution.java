@@ -190,7 +190,7 @@ final class Resolution {
     try {
       return setting.parser().parse(value.text());
     } catch (Refusal refusal) {
-      throw value.refuse(refusal.reason() + StrayValues.hint(setting, value.text()));
+      throw value.refuse(refusal.reason() + StrayValues.hint(value.text()));
     }
   }
 

@@ -177,7 +177,7 @@ public record ServerConfig(
     ServerConfig config = of(found, environment, dialect, true);
     LostSettings.check(found, config.member().namedDirectory(), dialect);
     MissingAutoCluster.check(found, config.member().namedDirectory());
-    StrayValues.requireNoDataBeside(found, config.member().namedDirectory(), dialect);
+    StrayValues.requirePlainIfNew(found, config.member().namedDirectory());
     return config;
   }
 

@@ -4,35 +4,52 @@ import io.metastore.app.config.value.Setting;
 import io.metastore.app.config.value.Setting.Refusal;
 import io.metastore.backup.etcd.EtcdDirectory;
 import io.metastore.raft.directory.MemberFolder;
-import io.metastore.tools.terminal.StrayCharacters;
-import java.nio.file.InvalidPathException;
+import io.metastore.tools.terminal.SafeText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Check for settings with {@link StrayCharacters}. systemd keeps a comment behind a value, Docker
- * keeps quotes, a shell keeps the line ends of Windows, and only a shell expands variables.
- * Stateless.
+ * Rule for characters that environment files leave in a setting, and that hardly anybody means.
+ * systemd keeps a comment behind a value, Docker keeps quotes, a shell keeps the line ends of
+ * Windows, and only a shell expands variables. Stateless.
  */
 final class StrayValues {
-  private static final Pattern UNEXPANDED = Pattern.compile("^~/|\\$[\\p{Alpha}{(]|\\{\\{");
-  private static final Pattern SEPARATOR = Pattern.compile("^=|[;,\\\\]$");
+  private static final List<Map.Entry<String, String>> KINDS =
+      List.of(
+          Map.entry(
+              "^~/|\\$[\\p{Alpha}{(]|\\{\\{",
+              "a variable or a ~, which only a shell would replace"),
+          Map.entry("^#|\\h[#;]|(^|\\h)//\\h", "what looks like a comment"),
+          Map.entry("^\\h|\\h$", "a space at its beginning or end"),
+          Map.entry("^[\"'`\\p{Pi}\\p{Pf}\\u201E]|[\"'`\\p{Pi}\\p{Pf}]$", "a quotation mark"),
+          Map.entry("^=|[;,]$|^/.*\\\\$", "a separator at its beginning or end"));
 
   private StrayValues() {}
 
-  /** Returns a warning for each setting in which such characters make a difference. */
+  /** Returns the first such thing in a text, as a noun. */
+  private static Optional<String> in(String text) {
+    return SafeText.invisibleIn(text)
+        .or(
+            () ->
+                KINDS.stream()
+                    .filter(kind -> Pattern.compile(kind.getKey()).matcher(text).find())
+                    .map(Map.Entry::getValue)
+                    .findFirst());
+  }
+
+  /** Returns a warning for each text or path with such characters. */
   static List<String> warnings(Resolution found) {
     List<String> warnings = new ArrayList<>();
     for (Setting<?> setting : Settings.all()) {
       Value value = found.value(setting);
       // The targets of backups have a check of their own, and may include a secret.
       if (value.given() && setting.group() != Setting.Group.BACKUPS) {
-        stray(value.text())
-            .filter(stray -> counts(setting, value.text()))
+        in(value.text())
+            .filter(stray -> isLiteral(setting, value.text()))
             .ifPresent(
                 stray ->
                     warnings.add(
@@ -42,77 +59,31 @@ final class StrayValues {
     return warnings;
   }
 
-  /** Returns the end of a refusal that such characters have caused; otherwise the empty text. */
-  static String hint(Setting<?> setting, String text) {
-    Optional<String> stray = StrayCharacters.in(text);
-    if (stray.isEmpty() || text.isBlank()) {
-      return "";
-    }
+  private static boolean isLiteral(Setting<?> setting, String text) {
     try {
-      setting.parser().parse(StrayCharacters.without(text));
-      return "; the value includes " + stray.get();
-    } catch (Refusal e) {
-      return "";
-    }
-  }
-
-  private static Optional<String> stray(String text) {
-    if (UNEXPANDED.matcher(text).find()) {
-      return Optional.of("a variable or a ~, which only a shell would replace");
-    }
-    return StrayCharacters.in(text)
-        .or(
-            () ->
-                SEPARATOR.matcher(text).results().findFirst().map(one -> "a stray " + one.group()));
-  }
-
-  private static String meant(String text) {
-    String bare = SEPARATOR.matcher(StrayCharacters.without(text)).replaceAll("");
-    return StrayCharacters.without(bare);
-  }
-
-  /** Returns false if the setting's parser passes over the characters. */
-  private static boolean counts(Setting<?> setting, String text) {
-    try {
-      return UNEXPANDED.matcher(text).find()
-          || !Objects.equals(setting.parser().parse(text), setting.parser().parse(meant(text)));
+      Object parsed = setting.parser().parse(text);
+      return parsed instanceof String || parsed instanceof Path;
     } catch (Refusal e) {
       return true;
     }
   }
 
-  /** Refuses to begin empty if the data directory without such characters has data. */
-  static void requireNoDataBeside(Resolution found, Path named, Dialect dialect)
-      throws ConfigException {
-    boolean given = found.present(Settings.DATA_DIR);
-    Value value = found.value(given ? Settings.DATA_DIR : Settings.NAME);
-    Optional<String> stray = stray(value.text());
-    if (stray.isEmpty() || hasData(named)) {
-      return;
-    }
-    String text = meant(value.text());
-    if (!given || text.isEmpty()) {
-      text = meant(found.value(Settings.NAME).text()) + dialect.suffix();
-    }
-    Path meant;
-    try {
-      meant =
-          Resolution.absolute(
-              Path.of(
-                  text.startsWith("~/")
-                      ? System.getProperty("user.home") + text.substring(1)
-                      : text));
-    } catch (InvalidPathException e) {
-      return;
-    }
-    if (hasData(meant)) {
-      throw value.refuse(
-          "includes %s, so this member would begin empty, although %s has data: correct the value"
-              .formatted(stray.get(), meant));
-    }
+  /** Returns the end of a refusal that names such characters; otherwise the empty text. */
+  static String hint(String text) {
+    return text.isBlank() ? "" : in(text).map(stray -> "; the value includes " + stray).orElse("");
   }
 
-  private static boolean hasData(Path directory) {
-    return MemberFolder.hasMember(directory) || EtcdDirectory.isOne(directory);
+  /**
+   * Refuses to begin empty in a directory with such a name. The data may be under the one meant.
+   */
+  static void requirePlainIfNew(Resolution found, Path named) throws ConfigException {
+    Value value = found.value(found.present(Settings.DATA_DIR) ? Settings.DATA_DIR : Settings.NAME);
+    Optional<String> stray = in(value.text());
+    if (stray.isPresent() && !MemberFolder.hasMember(named) && !EtcdDirectory.isOne(named)) {
+      throw value.refuse(
+          "includes "
+              + stray.get()
+              + ", so this member would begin empty in a directory with that name: correct the value");
+    }
   }
 }

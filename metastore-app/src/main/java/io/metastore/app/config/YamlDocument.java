@@ -1,6 +1,10 @@
 package io.metastore.app.config;
 
-import java.nio.charset.StandardCharsets;
+import io.metastore.tools.terminal.SafeText;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,10 +12,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 import org.snakeyaml.engine.v2.composer.Composer;
-import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.ReaderException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -20,8 +26,6 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.parser.ParserImpl;
-import org.snakeyaml.engine.v2.scanner.Scanner;
-import org.snakeyaml.engine.v2.scanner.ScannerImpl;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /**
@@ -40,7 +44,14 @@ final class YamlDocument {
 
   private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
   private static final String MERGE = "<<";
-  private static final String BLANKS = " \t";
+
+  /**
+   * Finds tabs between tokens, which YAML and etcd allow, but the library does not. The group has
+   * what must stay: a text in quotes, or blanks within a value.
+   */
+  private static final Pattern TAB =
+      Pattern.compile(
+          "(\"(?:[^\"\\\\\\n]++|\\\\.)*+\"|'[^'\\n]*+'|(?<=[^\\s:,\\[{-])[ \\t]++(?=[^\\s#:,\\]}]))|\\t");
 
   /** Most merges in a file. An anchor can be merged into itself. */
   private static final int MERGES_MAX = 1000;
@@ -61,7 +72,7 @@ final class YamlDocument {
 
   /** Returns the entries at the top of the file. */
   List<Entry> entries(byte[] content) throws ConfigException {
-    Optional<Node> top = compose(decode(content)).filter(node -> !isNull(node));
+    Optional<Node> top = compose(content).filter(node -> !isNull(node));
     if (top.isEmpty()) {
       return List.of();
     }
@@ -126,37 +137,36 @@ final class YamlDocument {
     return node.getStartMark().map(mark -> mark.getLine() + 1).orElse(1);
   }
 
-  /** Decodes UTF-8, or UTF-16 with a byte order mark, which Windows PowerShell writes. */
-  private static String decode(byte[] content) {
-    int mark = content.length < 2 ? 0 : (content[0] & 0xFF) << 8 | (content[1] & 0xFF);
-    boolean wide = mark == 0xFEFF || mark == 0xFFFE;
-    String text = new String(content, wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-    return text.startsWith("\uFEFF") ? text.substring(1) : text;
-  }
-
-  private Optional<Node> compose(String content) throws ConfigException {
-    StringBuilder text = new StringBuilder(content);
+  private Optional<Node> compose(byte[] content) throws ConfigException {
     LoadSettings settings = LoadSettings.builder().setLabel(file).build();
-    while (true) {
-      try {
-        Composer documents =
-            new Composer(
-                settings, new ParserImpl(settings, new StreamReader(settings, text.toString())));
-        Optional<Node> first =
-            documents.hasNext() ? Optional.of(documents.next()) : Optional.empty();
-        if (hasMore(documents)) {
-          warnings.add(file + ": only the first document counts, as in etcd; remove the ---");
-        }
-        return first;
-      } catch (MarkedYamlEngineException e) {
-        Optional<Mark> mark = e.getProblemMark();
-        if (mark.isEmpty() || !replaceTabs(text, mark.get())) {
-          String line = mark.map(at -> ":" + (at.getLine() + 1)).orElse("");
-          throw new ConfigException(file + line + ": is not YAML: " + e.getProblem());
-        }
-      } catch (YamlEngineException e) {
-        throw new ConfigException(file + ": is not YAML: " + e.getMessage());
+    StringWriter whole = new StringWriter();
+    try (Reader saved = new YamlUnicodeReader(new ByteArrayInputStream(content))) {
+      saved.transferTo(whole);
+      String text =
+          TAB.matcher(whole.toString()).replaceAll(found -> found.group(1) == null ? " " : "$1");
+      Composer documents =
+          new Composer(settings, new ParserImpl(settings, new StreamReader(settings, text)));
+      Optional<Node> first = documents.hasNext() ? Optional.of(documents.next()) : Optional.empty();
+      if (hasMore(documents)) {
+        warnings.add(file + ": only the first document counts, as in etcd; remove the ---");
       }
+      return first;
+    } catch (IOException e) {
+      throw new ConfigException(file + ": is not UTF-8: save the file as UTF-8");
+    } catch (ReaderException e) {
+      throw new ConfigException(
+          "%s: has the control character U+%04X: remove it, or save the file as UTF-8"
+              .formatted(file, e.getCodePoint()));
+    } catch (MarkedYamlEngineException e) {
+      String line = e.getProblemMark().map(at -> ":" + (at.getLine() + 1)).orElse("");
+      throw new ConfigException(
+          file
+              + line
+              + ": is not YAML: "
+              + e.getProblem()
+              + SafeText.invisibleHint(whole.toString()));
+    } catch (YamlEngineException e) {
+      throw new ConfigException(file + ": is not YAML: " + e.getMessage());
     }
   }
 
@@ -167,52 +177,5 @@ final class YamlDocument {
       // etcd does not read so far.
       return true;
     }
-  }
-
-  /**
-   * Replaces the tabs at which the library has stopped by spaces. YAML allows tabs between tokens,
-   * but the library does not. Tabs in values stay, and so do those that would be an indentation.
-   *
-   * @return false if there is none to replace
-   */
-  private static boolean replaceTabs(StringBuilder text, Mark mark) {
-    int at = text.offsetByCodePoints(0, mark.getIndex());
-    int end = at;
-    while (end < text.length() && BLANKS.indexOf(text.charAt(end)) >= 0) {
-      end++;
-    }
-    while (at > 0 && at < end && BLANKS.indexOf(text.charAt(at - 1)) >= 0) {
-      at--;
-    }
-    if (!text.substring(at, end).contains("\t")) {
-      return false;
-    }
-    boolean first = text.substring(text.lastIndexOf("\n", at) + 1, at).isBlank();
-    boolean last = end == text.length() || "#\r\n".indexOf(text.charAt(end)) >= 0;
-    if (first && !last && !endsInBrackets(text.substring(0, at))) {
-      return false;
-    }
-    text.replace(at, end, " ".repeat(end - at));
-    return true;
-  }
-
-  /** Returns true if a text ends inside of brackets or braces, where indentation has no meaning. */
-  private static boolean endsInBrackets(String text) {
-    LoadSettings settings = LoadSettings.builder().build();
-    Scanner tokens = new ScannerImpl(settings, new StreamReader(settings, text));
-    int depth = 0;
-    try {
-      while (tokens.hasNext()) {
-        switch (tokens.next().getTokenId()) {
-          case FlowMappingStart, FlowSequenceStart -> depth++;
-          case FlowMappingEnd, FlowSequenceEnd -> depth--;
-          default -> {}
-        }
-      }
-    } catch (YamlEngineException e) {
-      // The text is not YAML in any case, which the caller reports.
-      return false;
-    }
-    return depth > 0;
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.app.Command;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,8 +27,8 @@ final class EditedExportsTest {
       textBlock =
           """
           [{'key':'L2E=','value':'MQ==','mod_revision':2}]      | 4 | keys look like etcd | all    | 1
-          [{'key':'L2E=','value':'MQ=='}]                       | 0 | key looks like Base | all    | 1
-          {'L2E=':'MQ=='}                                       | 0 | key looks like Base | all    | 1
+          [{'key':'L2E=','value':'MQ=='}]                       | 4 | keys look like etcd | all    | 1
+          {'L2E=':'MQ=='}                                       | 4 | keys look like etcd | all    | 1
           [{'key':'/a','value':'MQ=='}]                         | 0 | looks like Base64   | values | 1
           {'kvs':[{'key':'/a','value':'true'}]}                 | 4 | key looks like text | none   | true
           [{'key':'/a','flags':0,'value':'8080'}]               | 4 | looks like text     | none   | 8080
@@ -40,6 +41,13 @@ final class EditedExportsTest {
     assertEquals(
         new Command(0, "/a\t" + value + "\n", "Would write 1 key.\n"),
         dryRun(json, "--base64=" + fields));
+  }
+
+  @Test
+  void oneKeyThatLooksLikeBase64IsText() throws Exception {
+    assertEquals(
+        new Command(0, "L2E=\t1\nb\t2\n", "Would write 2 keys.\n"),
+        dryRun("{'L2E=':'1','b':'2'}", "--format=json"));
   }
 
   @ParameterizedTest
@@ -62,8 +70,6 @@ final class EditedExportsTest {
       quoteCharacter = '`',
       textBlock =
           """
-          [{'key':'L2E=','value':'1'}]                                            | L2E=  | like Base64
-          [{'key':'L2E=','value':'1','mod_revision':2},{'key':'b','value':'2'}]   | L2E=  | like Base64
           {'key':'k','flags':'1'}                                                 | flags | single entry
           {'value':'1','key':'k'}                                                 | value | single entry
           """)

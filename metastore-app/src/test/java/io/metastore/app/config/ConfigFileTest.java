@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -79,6 +80,7 @@ final class ConfigFileTest {
           name: no¶initial-cluster-token: 'null'|name=no initial-cluster-token=null
           name: !!str 2024-01-02|name=2024-01-02
           log-level:→debug|log-level=debug
+          initial-cluster-token:→x→y→# why|initial-cluster-token=x→y
           name:→→a→# mine¶→¶→# more¶log-level→: warn→|name=a log-level=warn
           name:→'a'→¶initial-cluster-token:→"x→y"|name=a initial-cluster-token=x→y
           log-outputs:→[stdout,→stderr]|log-outputs=stdout,stderr
@@ -157,7 +159,8 @@ final class ConfigFileTest {
           max-txn-ops: 1.5|must be a whole number
           quota-backend-bytes: 1e999|must be a whole number
           quota-backend-bytes: 8GB|must be a whole number
-          client-transport-security:¶→auto-tls: true|f:2: is not YAML
+          name: a¶ →max-txn-ops: 7|f:2: is not YAML
+          name:\u00a0a¶max-txn-ops: 7|the file has the invisible character U+00A0
           name: {{ inventory_hostname }}|not a mapping
           client-transport-security: &a {<<: *a}|f:1: << must name other mappings
           """)
@@ -165,6 +168,15 @@ final class ConfigFileTest {
     Path file = file(text);
     String message = withoutFolder(assertThrows(ConfigException.class, () -> read(file)));
     assertTrue(message.contains(reason), message);
+  }
+
+  @Test
+  void anotherEncodingIsRefused() throws Exception {
+    for (Charset encoding : List.of(StandardCharsets.ISO_8859_1, StandardCharsets.UTF_16LE)) {
+      Path file = Files.write(folder.resolve("f"), "# grün\nname: a\n".getBytes(encoding));
+      String message = assertThrows(ConfigException.class, () -> read(file)).toString();
+      assertTrue(message.endsWith("save the file as UTF-8"), message);
+    }
   }
 
   @ParameterizedTest

@@ -255,7 +255,8 @@ final class ServerConfigTest {
     String flaw = ": has bytes that are not UTF-8: write or rename it in UTF-8";
     assertEquals("METASTORE_NAME=n\uFFFD" + flaw, refusal(Map.of("METASTORE_NAME", "n\uFFFD")));
     Path file = Files.write(folder.resolve("latin"), "name: nö".getBytes(ISO_8859_1));
-    assertEquals(file + ": name: n\uFFFD" + flaw, refusal(Map.of(), "config-file=" + file));
+    assertEquals(
+        file + ": is not UTF-8: save the file as UTF-8", refusal(Map.of(), "config-file=" + file));
   }
 
   @Test

@@ -35,20 +35,18 @@ class StrayValuesTest {
         " @",
         "@;",
         "=@",
+        "@\\",
+        "~/data",
+        "${DISK}/data",
         "\"@\" # SSD",
         "@\t",
         "@\rETCD_NAME=n1"
       })
-  void aDataDirectoryIsRefusedOnlyBesideTheDataThatWereMeant(String form) throws Exception {
-    Path meant = folder.resolve("data");
-    String typed = form.replace("@", meant.toString());
-    assertTrue(warnings("ETCD_DATA_DIR", typed).toString().contains("is taken literally"));
-
-    Files.createFile(Files.createDirectories(meant.resolve("member")).resolve("identity"));
-
+  void aNewDataDirectoryIsRefused(String form) {
+    String typed = form.replace("@", folder.resolve("data").toString());
     String refusal =
         assertThrows(ConfigException.class, () -> warnings("ETCD_DATA_DIR", typed)).toString();
-    assertTrue(refusal.contains(meant + " has data"), refusal);
+    assertTrue(refusal.contains("would begin empty"), refusal);
   }
 
   @Test
@@ -60,7 +58,7 @@ class StrayValuesTest {
   }
 
   @Test
-  void aRefusalNamesSuchACharacterIfItIsTheCause() {
+  void aRefusalNamesSuchACharacter() {
     String quoted = "\"http://127.0.0.1:2379\"";
     String refusal =
         assertThrows(ConfigException.class, () -> warnings("ETCD_LISTEN_CLIENT_URLS", quoted))

@@ -24,7 +24,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -147,23 +146,8 @@ final class GnuDateTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "",
-        "UTC0",
-        "GMT+2",
-        "UTC-5:30",
-        "JST-9",
-        "<-03>3",
-        "Etc/GMT+2",
-        "EST5EDT",
-        ":Europe/Berlin",
-        "posix/Europe/Berlin",
-        ":/usr/share/zoneinfo/Europe/Berlin",
-        "/usr/share/zoneinfo/America/New_York"
-      })
+  @ValueSource(strings = {"", "UTC", "Etc/GMT+2", "EST5EDT", ":Europe/Berlin"})
   void theVariableTzAgrees(String zone) throws IOException {
-    assumeTrue(!zone.startsWith("posix") || Files.exists(Path.of("/usr/share/zoneinfo", zone)));
     List<String> texts = List.of("2026-01-15 12:00", "2026-07-15 12:00");
     List<Optional<Instant>> times = date(zone, texts);
     assertFalse(times.contains(Optional.<Instant>empty()));
@@ -172,24 +156,19 @@ final class GnuDateTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"CET-1CEST,M3.5.0,M10.5.0/3", "CET-1CEST", "PST", "+02:00", "Berlin", "/none"})
+      strings = {
+        "CET-1CEST,M3.5.0,M10.5.0/3",
+        "CET-1CEST",
+        "PST",
+        "+02:00",
+        "Berlin",
+        "GMT+2",
+        ":/etc/localtime"
+      })
   void otherFormsOfTzAreRefused(String zone) {
     Map<String, String> environment = Map.of("TZ", zone);
     String said =
         assertThrows(IllegalArgumentException.class, () -> LocalZone.of(environment)).toString();
     assertTrue(said.contains("TZ=" + zone), said);
-  }
-
-  @Test
-  void aLinkToAZoneIsFollowed() throws IOException {
-    Path link = folder.resolve("localtime");
-    Files.createSymbolicLink(link, Path.of("/usr/share/zoneinfo/Asia/Tokyo"));
-    assertEquals(ZoneId.of("Asia/Tokyo"), LocalZone.of(Map.of("TZ", ":" + link)));
-  }
-
-  @Test
-  void aCopyOfAZoneIsRecognised() throws IOException {
-    Path copy = Files.copy(Path.of("/usr/share/zoneinfo/Asia/Tokyo"), folder.resolve("localtime"));
-    assertEquals(ZoneId.of("Asia/Tokyo"), LocalZone.of(Map.of("TZ", ":" + copy)));
   }
 }

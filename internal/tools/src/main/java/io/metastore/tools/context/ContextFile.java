@@ -9,8 +9,9 @@ import io.metastore.tools.transfer.TightComments;
 import io.metastore.tools.transfer.WholeFile;
 import io.metastore.tools.transfer.YamlOutput;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.channels.FileChannel;
+import java.io.InputStream;
+import java.io.StringReader;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -51,7 +53,7 @@ public final class ContextFile {
   private final Path path;
   private final Map<String, ClusterAccess> contexts = new TreeMap<>();
   private @Nullable String current;
-  private TightComments comments = new TightComments(Reader.nullReader());
+  private Set<Integer> tightComments = Set.of();
 
   private ContextFile(Path path) {
     this.path = path;
@@ -135,14 +137,23 @@ public final class ContextFile {
 
   private void parse(Path home) throws IOException {
     Optional<Node> top;
-    try (FileChannel file = FileChannel.open(path)) {
-      comments = new TightComments(new SavedText(file, path.toString(), true, CHARS_MAX));
-      top = new Compose(LoadSettings.builder().build()).composeReader(comments);
+    StringWriter text = new StringWriter();
+    try (InputStream file = Files.newInputStream(path)) {
+      new SavedText(file, path.toString(), CHARS_MAX).transferTo(text);
+      top = new Compose(LoadSettings.builder().build()).composeString(text.toString());
+      tightComments = TightComments.lines(new StringReader(text.toString()));
     } catch (MarkedYamlEngineException e) {
       int line = e.getProblemMark().map(mark -> mark.getLine() + 1).orElse(1);
-      throw CommandFailure.usage(path + ":" + line + ": is not YAML: " + e.getProblem());
+      throw CommandFailure.usage(
+          path
+              + ":"
+              + line
+              + ": is not YAML: "
+              + e.getProblem()
+              + SafeText.invisibleHint(text.toString()));
     } catch (YamlEngineException | IllegalArgumentException e) {
-      throw CommandFailure.usage(path + ": is not YAML: " + e.getMessage());
+      throw CommandFailure.usage(
+          path + ": is not YAML: " + e.getMessage() + SafeText.invisibleHint(text.toString()));
     }
     Map<String, Node> fields =
         top.map(node -> fields(node, List.of("current", "contexts"))).orElse(Map.of());
@@ -163,9 +174,7 @@ public final class ContextFile {
               boolean secret =
                   name.equals("password") || (name.equals("user") && text.contains(":"));
               if (secret
-                  && value instanceof ScalarNode scalar
-                  && scalar.isPlain()
-                  && comments.follow(scalar.getEndMark().orElseThrow())) {
+                  && tightComments.contains(value.getEndMark().orElseThrow().getLine() + 1)) {
                 throw mistake(value, TightComments.REFUSAL);
               }
               if (!text.isEmpty()) {

@@ -3,7 +3,6 @@ package io.metastore.tools.context;
 import io.metastore.tools.terminal.CommandFailure;
 import java.math.BigDecimal;
 import java.time.Duration;
-import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -55,19 +54,9 @@ public final class DurationText {
    */
   public static Duration parse(String name, String text) {
     String withUnit = text.matches("[\\d.]+") ? text + "s" : text;
-    return iso(withUnit)
-        .or(() -> parse(withUnit))
+    return parse(withUnit)
         .filter(found -> !found.isNegative() && found.compareTo(CLIENT_MAX) <= 0)
         .orElseThrow(() -> CommandFailure.usage(name + "=" + text + ": " + FORM));
-  }
-
-  /** The client also accepts the spellings of ISO 8601, such as {@code 5M} and {@code 1,5s}. */
-  private static Optional<Duration> iso(String text) {
-    try {
-      return Optional.of(Duration.parse("PT" + text));
-    } catch (DateTimeParseException e) {
-      return Optional.empty();
-    }
   }
 
   private static ChronoUnit unit(String symbol) {

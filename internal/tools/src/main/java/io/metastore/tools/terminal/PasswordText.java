@@ -54,7 +54,7 @@ public final class PasswordText {
     if (QUOTED.matcher(text).matches()) {
       throw refusal(source, "quotation marks around the password");
     }
-    String invisible = StrayCharacters.invisibleIn(text).orElse(null);
+    String invisible = SafeText.invisibleIn(text).orElse(null);
     if (invisible != null) {
       throw refusal(source, invisible);
     }

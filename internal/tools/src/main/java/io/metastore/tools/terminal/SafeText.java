@@ -22,10 +22,32 @@ import java.util.regex.Pattern;
  */
 public final class SafeText {
   private static final Pattern ESCAPE = Pattern.compile("\\\\(x\\p{XDigit}{2}|[nrt\\\\])?");
+  private static final Pattern INVISIBLE =
+      Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Z}\\u034F\\u2800\\u3164\\uFE00-\\uFE0F&&[^ \\t]]");
   private static final int ZERO_WIDTH_NON_JOINER = 0x200c;
   private static final int ZERO_WIDTH_JOINER = 0x200d;
 
   private SafeText() {}
+
+  /** Returns the first invisible character of a text, as a noun. */
+  public static Optional<String> invisibleIn(String text) {
+    Matcher found = INVISIBLE.matcher(text);
+    if (!found.find()) {
+      return Optional.empty();
+    }
+    int character = text.codePointAt(found.start());
+    return Optional.of(
+        character == '\r'
+            ? "a carriage return, as in a file from Windows"
+            : "the invisible character U+%04X".formatted(character));
+  }
+
+  /** Returns the end of a syntax error, which names an invisible character of the file, if any. */
+  public static String invisibleHint(String file) {
+    return invisibleIn(file.replaceAll("[\r\n]", ""))
+        .map(one -> "; the file has " + one)
+        .orElse("");
+  }
 
   /** Returns a text as one line. */
   public static String of(String text) {

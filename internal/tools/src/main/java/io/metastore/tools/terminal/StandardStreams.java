@@ -28,8 +28,6 @@ public record StandardStreams(
     PrintStream err,
     Set<Integer> terminals,
     Map<String, String> environment) {
-  /** Property in which the start script lists the terminals, such as {@code 02}. */
-  private static final String TERMINALS = "metastore.terminals";
 
   /** Returns streams without input and without a terminal. */
   public static StandardStreams detached(
@@ -39,12 +37,9 @@ public record StandardStreams(
 
   /** Returns the streams of this process. A write to its output throws if it fails. */
   public static StandardStreams ofProcess(PrintStream err) {
-    String listed = System.getProperty(TERMINALS);
     Set<Integer> terminals = new HashSet<>();
     for (int descriptor = 0; descriptor <= 2; descriptor++) {
-      if (listed == null
-          ? ProgressLine.isTerminal(descriptor)
-          : listed.contains(Integer.toString(descriptor))) {
+      if (ProgressLine.isTerminal(descriptor)) {
         terminals.add(descriptor);
       }
     }

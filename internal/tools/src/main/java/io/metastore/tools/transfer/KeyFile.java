@@ -8,6 +8,7 @@ import io.metastore.tools.terminal.OutputTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.IntBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -54,9 +56,14 @@ public record KeyFile(
   public static KeyFileFormat guessFormat(FileChannel file, String name) throws IOException {
     refuseSnapshot(file, name);
     char[] start = new char[1024];
-    int count = new SavedText(file, name, false, Long.MAX_VALUE).read(start);
+    int count = text(file, name, Long.MAX_VALUE).read(start);
     String text = new String(start, 0, Math.max(0, count)).strip();
     return text.startsWith("[") || text.startsWith("{") ? KeyFileFormat.JSON : KeyFileFormat.YAML;
+  }
+
+  private static SavedText text(FileChannel file, String name, long tokenCharsMax)
+      throws IOException {
+    return new SavedText(Channels.newInputStream(file.position(0)), name, tokenCharsMax);
   }
 
   private static void refuseSnapshot(FileChannel file, String name) throws IOException {
@@ -80,7 +87,7 @@ public record KeyFile(
   /**
    * Reads all entries.
    *
-   * @param progress gets the number of bytes that are read
+   * @param progress gets the number of characters that are read, which is about that of the bytes
    */
   public void read(Consumer<Entry> entries, LongConsumer progress) throws IOException {
     var unused = parse(entries, progress);
@@ -90,11 +97,7 @@ public record KeyFile(
     refuseSnapshot(file, name);
     boolean yaml = format == KeyFileFormat.YAML;
     SavedText text =
-        new SavedText(
-            file,
-            name,
-            yaml,
-            (long) CHARS_PER_BYTE_MAX * entryBytesMax + 2 * SavedText.PIECE_CHARS);
+        text(file, name, (long) CHARS_PER_BYTE_MAX * entryBytesMax + 2 * SavedText.PIECE_CHARS);
     Consumer<Entry> checked =
         entry -> {
           Bytes key = prefix.concat(entry.key());
@@ -110,7 +113,7 @@ public record KeyFile(
           }
           entries.accept(
               new Entry(key, entry.value(), entry.line(), entry.leased(), entry.remark()));
-          progress.accept(text.position());
+          progress.accept(text.charsRead());
         };
     return new KeyFileParser(
             text, yaml ? new YamlTokens(text) : new JsonTokens(text), encoding, checked)
@@ -124,6 +127,13 @@ public record KeyFile(
   public List<String> check(Consumer<Entry> entries, LongConsumer progress) throws IOException {
     KeyOrder order = new KeyOrder();
     List<String> doubts = parse(entries.andThen(order), progress);
+    if (format == KeyFileFormat.YAML) {
+      SavedText text = text(file, name, Long.MAX_VALUE);
+      SortedSet<Integer> lines = TightComments.lines(text);
+      if (!lines.isEmpty()) {
+        throw text.mistake(lines.first(), TightComments.REFUSAL);
+      }
+    }
     if (!order.ascending) {
       refuseDuplicates(order.count, progress);
     }

@@ -54,10 +54,10 @@ final class KeyFileParser {
   private final FileTokens tokens;
   private final Base64Fields encoding;
   private final Consumer<KeyFile.Entry> entries;
-  private final EncodingEvidence keys = new EncodingEvidence();
-  private final EncodingEvidence values = new EncodingEvidence();
   private final List<String> doubts = new ArrayList<>();
-  private boolean allLikeEtcd = true;
+  // By "key" and "value": the line of the first field that is taken as text, as long as all such
+  // fields are Base64 of a text; otherwise 0.
+  private final Map<String, Long> allEncodedFrom = new HashMap<>();
 
   KeyFileParser(
       SavedText text, FileTokens tokens, Base64Fields encoding, Consumer<KeyFile.Entry> entries) {
@@ -87,27 +87,16 @@ final class KeyFileParser {
     if (empty) {
       throw text.mistake(1, "the file is empty; an export without keys contains []");
     }
-    // Without etcd's fields, the file may be our own export of keys that are Base64 themselves.
-    if (allLikeEtcd && keys.isAllEncodedText()) {
-      throw text.mistake(keys.encodedLine(), PART_OF_ETCD);
+    if (allEncodedFrom.getOrDefault("key", 0L) > 0) {
+      throw text.mistake(allEncodedFrom.getOrDefault("key", 0L), PART_OF_ETCD);
     }
-    addDoubts("key", keys);
-    addDoubts("value", values);
-    return doubts;
-  }
-
-  private void addDoubts(String field, EncodingEvidence evidence) {
-    if (evidence.encodedLine() > 0) {
+    // No refusal, because programs do store Base64, such as tokens.
+    if (allEncodedFrom.getOrDefault("value", 0L) > 0) {
       doubts.add(
-          "%d: the %s looks like Base64, but is taken as text; see --base64."
-              .formatted(evidence.encodedLine(), field));
+          allEncodedFrom.get("value")
+              + ": the value looks like Base64, but is taken as text; see --base64.");
     }
-    if (evidence.typedLine() > 0) {
-      throw text.mistake(
-          evidence.typedLine(),
-          "the %s looks like text, but this kind of export has Base64 there: name the encoded fields with --base64=all, values or none"
-              .formatted(field));
-    }
+    return doubts;
   }
 
   private void mapping() throws IOException {
@@ -157,7 +146,6 @@ final class KeyFileParser {
   }
 
   private KeyFile.Entry pair(Token key, Token value) {
-    allLikeEtcd = false;
     return new KeyFile.Entry(
         key(key, false),
         value(value, false),
@@ -248,7 +236,6 @@ final class KeyFileParser {
     Token value = fields.get("value");
     // Our own output has a lease in each entry, and etcd's omits a zero.
     boolean likeEtcd = !textOf(fields, "lease").equals("0") && fields.containsKey("mod_revision");
-    allLikeEtcd &= likeEtcd;
     boolean exported = foreign || encoding == Base64Fields.VALUES || encoding == Base64Fields.ALL;
     // etcd omits an empty value, and Consul's API writes null.
     if (exported && (value == null || value.kind() == Kind.NULL)) {
@@ -274,21 +261,27 @@ final class KeyFileParser {
 
   private Bytes key(Token field, boolean encodedByForm) {
     return encoding == Base64Fields.AUTO
-        ? byForm(field, encodedByForm, keys)
+        ? byForm(field, encodedByForm, "key")
         : bytes(field, encoding == Base64Fields.ALL);
   }
 
   private Bytes value(Token field, boolean encodedByForm) {
     return encoding == Base64Fields.AUTO
-        ? byForm(field, encodedByForm, values)
+        ? byForm(field, encodedByForm, "value")
         : bytes(field, encoding != Base64Fields.NONE);
   }
 
-  private Bytes byForm(Token field, boolean encoded, EncodingEvidence evidence) {
-    if (field.kind() == Kind.TEXT && encoded) {
-      evidence.decoded(field);
-    } else if (field.kind() == Kind.TEXT) {
-      evidence.literal(field);
+  private Bytes byForm(Token field, boolean encoded, String name) {
+    if (field.kind() == Kind.TEXT && !field.text().isEmpty()) {
+      if (!encoded) {
+        long line = Base64Text.isEncoded(field.text()) ? field.line() : 0;
+        allEncodedFrom.merge(name, line, Math::min);
+      } else if (Base64Text.isTyped(field.text())) {
+        throw text.mistake(
+            field.line(),
+            "the %s looks like text, but this kind of export has Base64 there: name the encoded fields with --base64=all, values or none"
+                .formatted(name));
+      }
     }
     return bytes(field, encoded);
   }

@@ -1,70 +1,61 @@
 package io.metastore.tools.transfer;
 
-import java.io.IOException;
 import java.io.Reader;
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
-import org.snakeyaml.engine.v2.exceptions.Mark;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.comments.CommentType;
+import org.snakeyaml.engine.v2.scanner.Scanner;
+import org.snakeyaml.engine.v2.scanner.ScannerImpl;
+import org.snakeyaml.engine.v2.scanner.StreamReader;
+import org.snakeyaml.engine.v2.tokens.CommentToken;
+import org.snakeyaml.engine.v2.tokens.ScalarToken;
+import org.snakeyaml.engine.v2.tokens.Token;
 
 /**
- * Reader that notes where YAML has a comment without a space after its sign. Behind an unquoted
- * value, as in {@code title: Issue #42}, such a comment is probably meant as a part of the value.
+ * Rule against comments of YAML that are probably meant as a part of a value, as in {@code title:
+ * Issue #42} and {@code color: #ff0000}. Stateless.
  */
-public final class TightComments extends Reader {
+public final class TightComments {
   /** Reason for the refusal of such a value. */
   public static final String REFUSAL =
-      "# begins a comment here: put the value in quotes, or a space after the #";
+      "# begins a comment here: put the value in quotes, also an empty one, or a space after the #";
 
-  private final Reader text;
-  // Positions count code points, and overflow like those of the parser.
-  // Each end of a text before a comment has true if that comment is tight.
-  private final SequencedMap<Integer, Boolean> valueEnds = new LinkedHashMap<>();
-  private int position;
-  private int blanks;
-  private int blanksBeforeSign;
+  private TightComments() {}
 
-  /** Creates a reader at the start of a text. */
-  public TightComments(Reader text) {
-    this.text = text;
-  }
-
-  /** Returns true if such a comment follows the end of a scalar. */
-  public boolean follow(Mark end) {
-    return valueEnds.getOrDefault(end.getIndex(), false);
-  }
-
-  /** Returns true if any comment follows the end of a scalar, tight or not. */
-  boolean anyFollows(Mark end) {
-    return valueEnds.containsKey(end.getIndex());
-  }
-
-  /** Frees the memory for the text that the parser has passed. */
-  void forgetBefore(Mark mark) {
-    while (!valueEnds.isEmpty() && valueEnds.firstEntry().getKey() - mark.getIndex() < 0) {
-      valueEnds.pollFirstEntry();
-    }
-  }
-
-  @Override
-  public int read(char[] target, int offset, int length) throws IOException {
-    int count = text.read(target, offset, length);
-    for (int i = offset; i < offset + count; i++) {
-      char c = target[i];
-      if (blanksBeforeSign > 0 && !Character.isWhitespace(c)) {
-        valueEnds.put(position - 1 - blanksBeforeSign, true);
+  /**
+   * Returns the lines, from 1, in which a comment stands in the place of a value, or follows an
+   * unquoted one without a space after its sign. The text must be valid YAML.
+   */
+  public static SortedSet<Integer> lines(Reader yaml) {
+    LoadSettings settings = YamlTokens.settings().setParseComments(true).build();
+    Scanner tokens = new ScannerImpl(settings, new StreamReader(settings, yaml));
+    SortedSet<Integer> lines = new TreeSet<>();
+    Token before = null;
+    int afterColon = 0;
+    while (tokens.hasNext()) {
+      Token token = tokens.next();
+      if (!(token instanceof CommentToken comment)) {
+        Token.ID id = token.getTokenId();
+        if (afterColon > 0 && (id == Token.ID.Key || id == Token.ID.BlockEnd)) {
+          lines.add(afterColon);
+        }
+        afterColon = 0;
+        before = token;
+      } else if (before != null && comment.getCommentType() != CommentType.BLANK_LINE) {
+        int line = comment.getStartMark().orElseThrow().getLine() + 1;
+        if (before.getEndMark().orElseThrow().getLine() + 1 != line) {
+          continue;
+        }
+        if (before.getTokenId() == Token.ID.Value) {
+          afterColon = line;
+        } else if (before instanceof ScalarToken scalar
+            && scalar.isPlain()
+            && comment.getValue().matches("(?s)\\S.*")) {
+          lines.add(line);
+        }
       }
-      if (c == '#' && blanks > 0) {
-        valueEnds.put(position - blanks, false);
-      }
-      blanksBeforeSign = c == '#' ? blanks : 0;
-      blanks = c == ' ' || c == '\t' ? blanks + 1 : 0;
-      position += Character.isLowSurrogate(c) ? 0 : 1;
     }
-    return count;
-  }
-
-  @Override
-  public void close() throws IOException {
-    text.close();
+    return lines;
   }
 }

@@ -2,12 +2,13 @@ package io.metastore.tools.transfer;
 
 import java.util.Set;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.LoadSettingsBuilder;
 import org.snakeyaml.engine.v2.common.ScalarStyle;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.events.ScalarEvent;
-import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.ReaderException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.parser.Parser;
 import org.snakeyaml.engine.v2.parser.ParserImpl;
@@ -20,21 +21,22 @@ final class YamlTokens implements FileTokens {
       Set.of(TAGS + "str", TAGS + "int", TAGS + "float", TAGS + "bool", TAGS + "timestamp");
 
   private final SavedText text;
-  private final TightComments comments;
   private final Parser parser;
   private long line = 1;
 
   YamlTokens(SavedText text) {
     this.text = text;
-    comments = new TightComments(text);
-    // SavedText bounds the size of a token. The scanner copies a token for each piece that it
-    // reads.
-    LoadSettings settings =
-        LoadSettings.builder()
-            .setCodePointLimit(Integer.MAX_VALUE)
-            .setBufferSize(SavedText.PIECE_CHARS)
-            .build();
-    parser = new ParserImpl(settings, new StreamReader(settings, comments));
+    LoadSettings settings = settings().build();
+    parser = new ParserImpl(settings, new StreamReader(settings, text));
+  }
+
+  /**
+   * SavedText bounds the size of a token. The scanner copies a token for each piece that it reads.
+   */
+  static LoadSettingsBuilder settings() {
+    return LoadSettings.builder()
+        .setCodePointLimit(Integer.MAX_VALUE)
+        .setBufferSize(SavedText.PIECE_CHARS);
   }
 
   @Override
@@ -65,6 +67,10 @@ final class YamlTokens implements FileTokens {
       long start = e.getContextMark().map(mark -> mark.getLine() + 1L).orElse(at);
       String context = start == at ? "" : ", " + e.getContext() + " from line " + start;
       throw text.mistake(at, "is not YAML: " + e.getProblem() + context);
+    } catch (ReaderException e) {
+      throw text.mistake(
+          "has the control character U+%04X: save the file as UTF-8, or write an escape in quotes"
+              .formatted(e.getCodePoint()));
     } catch (YamlEngineException | IllegalArgumentException e) {
       // The second is the library's answer to some escapes.
       throw text.mistake(line, "is not YAML: " + e.getMessage());
@@ -78,15 +84,6 @@ final class YamlTokens implements FileTokens {
 
   private Token scalar(ScalarEvent event) {
     String tag = event.getTag().orElse(TAGS + "str");
-    event.getStartMark().ifPresent(comments::forgetBefore);
-    Mark end = event.getEndMark().orElseThrow();
-    if (event.isPlain() && event.getValue().isEmpty() && comments.anyFollows(end)) {
-      throw text.mistake(
-          line, "# begins a comment here: put the value in quotes, or write \"\" for an empty one");
-    }
-    if (event.isPlain() && comments.follow(end)) {
-      throw text.mistake(line, TightComments.REFUSAL);
-    }
     if (tag.equals(TAGS + "binary")) {
       return new Token(Kind.BASE64, event.getValue(), line);
     }

@@ -121,6 +121,7 @@ final class ClusterAccessTest {
         "contexts:;  a:;    password: !x|:3: a value that begins with ! or &",
         "contexts:;  a:;    password: &x|:3: a value that begins with ! or &",
         "contexts:;  a:;    password: [x]|:3: expected a text",
+        "current:\u00a0a;contexts: {}|the file has the invisible character U+00A0",
         "current: gone|there is no context gone",
       })
   void aMistakeIsNamed(String lines, String part) throws IOException {

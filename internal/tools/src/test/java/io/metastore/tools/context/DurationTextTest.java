@@ -31,8 +31,8 @@ final class DurationTextTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"10, PT10S", "1.5, PT1.5S", "1H5M, PT65M", "'1,5s', PT1.5S", "1h-30m, PT30M"})
-  void onlyTheClientReadsBareSecondsAndTheSpellingsOfIso(String text, Duration meant) {
+  @CsvSource({"10, PT10S", "1.5, PT1.5S"})
+  void onlyTheClientReadsBareSeconds(String text, Duration meant) {
     assertEquals(Optional.empty(), DurationText.parse(text));
     assertEquals(meant, DurationText.parse("--wait", text));
   }
@@ -46,7 +46,21 @@ final class DurationTextTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"", "-", ".", "s", "--1s", "1 s", "1h30", "1e3s", "1m2d", "1y", "2562048h"})
+      strings = {
+        "",
+        "-",
+        ".",
+        "s",
+        "--1s",
+        "1 s",
+        "1h30",
+        "1e3s",
+        "1m2d",
+        "1y",
+        "5M",
+        "1h-30m",
+        "2562048h"
+      })
   void otherTextIsRefused(String text) {
     assertEquals(Optional.empty(), DurationText.parse(text));
     assertThrows(CommandFailure.class, () -> DurationText.parse("--wait", text));

@@ -82,6 +82,7 @@ final class KeyFileTest {
   @ValueSource(
       strings = {
         "# settings\nv: 1.10 # see #1\nd: no\n#x: 1\ne:\nz: 007\nü: |\n  a\n  b\n",
+        "#a\nv: #b\n  1.10\nd: no #\n  #c\ne: \"\"\nz: 007\nü: | #d\n  a\n  b\n#e",
         "---\nv: '1.10'\nd: no\n---\ne: '' #none\nz: 007\nü: !!binary YQpiCg==\n---\n",
         "{\"v\": 1.10, \"d\": \"no\", // why\n\"e\": \"\", \"z\": \"007\", \"ü\": \"a\\nb\\n\",}\n",
         "- {key: v, value: 1.10}\n- {Key: d, Value: no, version: 3}\n- key: e\n  value:\n  lease:\n"
@@ -112,12 +113,14 @@ final class KeyFileTest {
         "a: 1;b: !secret x|f:2: a value that begins with !",
         "a: 1;b: &x|f:2: a value that begins with !",
         "a: 1;'': 2|f:2: the key is empty",
-        "a: 1;b: x\033y|f:2: has the control character U+001B",
+        "a: 1;b: x\033y|f: has the control character U+001B",
         "a: 1;color: #ff0000;b: 2|f:2: # begins a comment",
         "a: 😀;---;title: Issue  #42|f:3: # begins a comment",
         "- key: rooms #general;  value: 1|f:1: # begins a comment",
         "a: 1;b: # Title;c: 2|f:2: # begins a comment",
         "- key: a;  value: #|f:2: # begins a comment",
+        "a: 1;b: 2;title: >;  x;z: Issue #42|f:5: # begins a comment",
+        "L2E=: MQ==;L2I=: Mg==|f:1: the keys look like etcd",
         "a: 1;b: ! x|f:2: a value that begins with !",
         "{\"kvs\":[],\"more\":true}|f:1: etcd has more keys",
         "{\"kvs\":[{\"key\":\"L2E=\"}]}|f:1: no entry has the field value",
@@ -149,7 +152,7 @@ final class KeyFileTest {
   @Test
   void anotherEncodingAndLargeEntriesAreRefused() {
     assertEquals(
-        "f:2: is not UTF-8: save the file as UTF-8",
+        "f: is not UTF-8, or is cut off within a character: save the file as UTF-8",
         mistake("a: 1\nb: grün\n".getBytes(StandardCharsets.ISO_8859_1)));
     String large = mistake(("a: 1\nb: " + "x".repeat(300_000)).getBytes(UTF_8));
     assertTrue(large.startsWith("f:2: key and value have 300001 bytes"), large);

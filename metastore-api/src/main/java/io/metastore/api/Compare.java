@@ -14,9 +14,17 @@ import java.util.function.Function;
  * @param keys the keys to look at
  * @param relation the relation that must hold between the key's attribute and the operand
  * @param operand the attribute, with the value to compare it with
+ * @param absolute true if the keys are those of the whole store, so that a namespace adds no
+ *     prefix. The conditions of locks and leaderships are absolute, and so hold in every view of
+ *     the store
  */
 @CheckReturnValue
-public record Compare(Keys keys, Relation relation, Operand operand) {
+public record Compare(Keys keys, Relation relation, Operand operand, boolean absolute) {
+  /** Creates a condition on the keys of the store or namespace that gets it. */
+  public Compare(Keys keys, Relation relation, Operand operand) {
+    this(keys, relation, operand, false);
+  }
+
   /** Relation between a key's attribute (left) and the operand (right). */
   public enum Relation {
     /** The attribute equals the operand. */

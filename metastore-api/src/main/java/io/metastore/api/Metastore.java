@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -150,6 +151,55 @@ public interface Metastore extends AutoCloseable {
    *     ErrorCode#DUPLICATE_KEY} if a key is put twice
    */
   TxnResult txn(Txn txn);
+
+  /**
+   * Runs a function as a transaction, and returns its result. The function reads one revision, and
+   * its writes take effect together.
+   *
+   * <pre>{@code
+   * boolean paid = store.transact(tx -> {
+   *   long left = tx.get(budgets, "blue").orElseThrow();
+   *   if (left < 5) return false;
+   *   tx.put(budgets, "blue", left - 5);
+   *   tx.put(jobs, "7", job);
+   *   return true;
+   * });
+   * }</pre>
+   *
+   * <p>Transactions are serializable, and see every write that was acknowledged before the call. If
+   * anything that the function has read changes before the commit, the function runs again. That
+   * includes a key that enters or leaves a listed range. It also runs again after an outage. So the
+   * function should have no other effects. It runs on the calling thread. If it throws, nothing is
+   * written, and the caller gets the exception.
+   *
+   * <p>The call gives up at the first conflict or failure after the {@linkplain #withTimeout
+   * timeout} of this store.
+   *
+   * @return the result of the run whose writes have taken effect, exactly once
+   * @throws RefusedException with {@link ErrorCode#CONDITION_FAILED} if a {@linkplain
+   *     Transaction#require required} condition does not hold; with {@link ErrorCode#TOO_MANY_OPS}
+   *     or {@link ErrorCode#REQUEST_TOO_LARGE} beyond a limit of the store, which the message names
+   * @throws UnavailableException if nothing was written, because conflicts or an outage have lasted
+   *     for the whole timeout
+   * @throws UnknownOutcomeException if the last run has taken effect once or not at all
+   */
+  <T> T transact(Function<Transaction, T> function);
+
+  /** Like {@link #transact}, for a function that has no result. */
+  default void transactWithoutResult(Consumer<Transaction> function) {
+    Arguments.present(function, "function");
+    transact(
+        transaction -> {
+          function.accept(transaction);
+          return true;
+        });
+  }
+
+  /**
+   * Returns the keys below a prefix, with values of a codec's type. End the prefix with a slash.
+   */
+  @CheckReturnValue
+  <T> TypedKeys<T> typed(String prefix, Codec<T> codec);
 
   /**
    * Starts a watch. Wrong options do not throw here; see {@link Watch#outcome()}. Without a start
@@ -357,14 +407,16 @@ public interface Metastore extends AutoCloseable {
   PrefixCache cache(Keys keys, Duration staleness);
 
   /**
-   * Changes a value by compare-and-set, and tries again if another write came first. The key keeps
-   * its lease. An unchanged value is not written.
+   * Changes a value by compare-and-set. This is a {@linkplain #transact transaction} on one key, so
+   * it tries again if another write came first. The key keeps its lease. An unchanged value is not
+   * written.
    *
    * @param change computes the new value from the present one, which is empty for a missing key. It
    *     may run several times. If it throws, nothing is written
    * @return the entry after the change, which has taken effect exactly once
    * @throws UnknownOutcomeException if the change has taken effect once or not at all
-   * @throws UnavailableException if the change has not taken effect, also after 1000 lost races
+   * @throws UnavailableException if the change has not taken effect, because an outage has lasted
+   *     for the timeout, or other writes have come first for a minute
    */
   KeyValue update(Bytes key, Function<Optional<Bytes>, Bytes> change);
 

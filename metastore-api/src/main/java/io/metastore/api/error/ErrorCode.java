@@ -193,6 +193,10 @@ public enum ErrorCode {
       Status.INVALID_ARGUMENT, "metastore: ", "key is longer than the member's max-key-bytes"),
   /** The member to promote is a replica. etcd has no replicas. */
   MEMBER_IS_REPLICA(Status.FAILED_PRECONDITION, "metastore: ", "a replica is never promoted"),
+  /** A condition that a transaction requires does not hold. Only the Java API has this code. */
+  CONDITION_FAILED(Status.FAILED_PRECONDITION, "metastore: ", "a required condition does not hold"),
+  /** The codec of typed keys cannot decode a value. Only the Java API has this code. */
+  UNDECODABLE_VALUE(Status.FAILED_PRECONDITION, "metastore: ", "a value cannot be decoded"),
   /** The caller cancelled the request. A write may have happened. */
   CANCELED(Status.CANCELLED, "request canceled"),
   /** The caller's deadline passed. A write may have happened. */

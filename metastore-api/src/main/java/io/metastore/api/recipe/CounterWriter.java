@@ -1,6 +1,8 @@
 package io.metastore.api.recipe;
 
 import io.metastore.api.Bytes;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.UnavailableException;
 import io.metastore.api.host.Backoff;
 import io.metastore.api.host.TaskErrors;
 import java.time.Duration;
@@ -31,6 +33,9 @@ final class CounterWriter {
   }
 
   private static final long IDLE_MILLIS = 20;
+
+  /** Number of lost races after which the callers are told; about a minute of backoff. */
+  private static final int ATTEMPTS_MAX = 1000;
 
   /** Number of lost races in a row that are repeated without a backoff. */
   private static final int PROMPT_RETRIES = 3;
@@ -74,7 +79,7 @@ final class CounterWriter {
 
   private void write(List<Addition> batch) {
     Backoff backoff = Backoff.forConflict();
-    for (int lost = 0; lost < UpdateLoop.ATTEMPTS_MAX; lost++) {
+    for (int lost = 0; lost < ATTEMPTS_MAX; lost++) {
       queue.drainTo(batch);
       batch.removeIf(call -> call.sum().isDone());
       long start = System.nanoTime();
@@ -90,7 +95,11 @@ final class CounterWriter {
         backoff.pause();
       }
     }
-    fail(batch, UpdateLoop.exhausted(counter.identity().wholeKey()));
+    String reason = " was not updated: other writes came first " + ATTEMPTS_MAX + " times";
+    fail(
+        batch,
+        new UnavailableException(
+            ErrorCode.REQUEST_TOO_MANY_REQUESTS, counter.identity().wholeKey() + reason));
   }
 
   /** Returns false if another write came first; otherwise all calls have ended. */

@@ -66,11 +66,15 @@ record KeyPrefix(Bytes prefix) {
 
   Txn add(Txn txn) {
     return new Txn(
-        txn.compares().stream()
-            .map(compare -> new Compare(add(compare.keys()), compare.relation(), compare.operand()))
-            .toList(),
+        txn.compares().stream().map(this::add).toList(),
         txn.success().stream().map(this::addToOperation).toList(),
         txn.failure().stream().map(this::addToOperation).toList());
+  }
+
+  private Compare add(Compare compare) {
+    return compare.absolute()
+        ? compare
+        : new Compare(add(compare.keys()), compare.relation(), compare.operand());
   }
 
   private Operation addToOperation(Operation operation) {

@@ -77,6 +77,11 @@ public final class Namespace implements RecipeStore {
   }
 
   @Override
+  public Keys wholeKeys(Keys keys) {
+    return store.wholeKeys(prefix.add(keys));
+  }
+
+  @Override
   public RangeResult range(Range range) {
     return prefix.strip(store.range(prefix.add(range)));
   }

@@ -1,6 +1,7 @@
 package io.metastore.api.recipe;
 
 import io.metastore.api.Bytes;
+import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.host.RecipeSlot;
 import java.time.Duration;
@@ -24,5 +25,10 @@ public interface RecipeHost extends Metastore {
   /** Returns a key of this view with the prefixes of all its namespaces. */
   default Bytes wholeKey(Bytes key) {
     return key;
+  }
+
+  /** Returns keys of this view with the prefixes of all its namespaces. */
+  default Keys wholeKeys(Keys keys) {
+    return keys;
   }
 }

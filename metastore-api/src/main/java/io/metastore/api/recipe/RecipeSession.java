@@ -15,8 +15,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * State that the recipes of one store share: spare leases, pending additions to counters, the
- * candidates of elections, and the calls that wait in queues (ADR 62). Thread-safe.
+ * State that the recipes of one store share: spare leases, pending additions to counters, the turns
+ * of transactions, the candidates of elections, and the calls that wait in queues (ADR 62).
+ * Thread-safe.
  */
 final class RecipeSession implements RecipeSlot.Content {
   /** Longest time for which waiters delay the close of a store that does not answer. */
@@ -29,6 +30,7 @@ final class RecipeSession implements RecipeSlot.Content {
   private final SpareLeases spares;
   private final Additions additions;
   private final QueueViews views = new QueueViews();
+  private final KeyTurns turns = new KeyTurns();
   // A future completes when its contender has won or has left the queue. The task wakes it.
   private final Map<CompletableFuture<Void>, Runnable> waiters = new ConcurrentHashMap<>();
   private final Set<Candidature> candidatures = ConcurrentHashMap.newKeySet();
@@ -49,6 +51,10 @@ final class RecipeSession implements RecipeSlot.Content {
 
   QueueViews views() {
     return views;
+  }
+
+  KeyTurns turns() {
+    return turns;
   }
 
   Additions additions() {

@@ -3,6 +3,7 @@ package io.metastore.api.recipe;
 import io.metastore.api.AsyncMetastore;
 import io.metastore.api.Barrier;
 import io.metastore.api.Bytes;
+import io.metastore.api.Codec;
 import io.metastore.api.Election;
 import io.metastore.api.FairReadWriteLock;
 import io.metastore.api.FairSemaphore;
@@ -15,6 +16,8 @@ import io.metastore.api.PrefixCache;
 import io.metastore.api.Put;
 import io.metastore.api.PutResult;
 import io.metastore.api.SharedCounter;
+import io.metastore.api.Transaction;
+import io.metastore.api.TypedKeys;
 import io.metastore.api.WatchListener;
 import io.metastore.api.WatchOptions;
 import io.metastore.api.host.Arguments;
@@ -84,7 +87,7 @@ public interface RecipeStore extends RecipeHost {
 
   @Override
   default KeyValue update(Bytes key, Function<Optional<Bytes>, Bytes> change) {
-    return UpdateLoop.run(this, key, change);
+    return KeyUpdate.run(this, key, change);
   }
 
   @Override
@@ -96,6 +99,16 @@ public interface RecipeStore extends RecipeHost {
   default KeyValue update(String key, Function<Optional<String>, String> change) {
     Arguments.present(change, "change");
     Bytes bytes = Bytes.of(Arguments.present(key, "key"));
-    return update(bytes, old -> Bytes.of(UpdateLoop.result(change.apply(old.map(Bytes::utf8)))));
+    return update(bytes, old -> Bytes.of(KeyUpdate.result(change.apply(old.map(Bytes::utf8)))));
+  }
+
+  @Override
+  default <T> T transact(Function<Transaction, T> function) {
+    return ViewTransaction.transact(this, function);
+  }
+
+  @Override
+  default <T> TypedKeys<T> typed(String prefix, Codec<T> codec) {
+    return new CodedKeys<>(this, prefix, codec);
   }
 }

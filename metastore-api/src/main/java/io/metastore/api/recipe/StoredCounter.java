@@ -61,19 +61,18 @@ final class StoredCounter extends SharedCounter implements CounterWriter.Counter
   public boolean tryAdd(List<Addition> batch) {
     List<Runnable> answers = new ArrayList<>();
     boolean written =
-        UpdateLoop.attempt(
-                store,
-                Bytes.of(key),
-                old -> {
-                  additions.answered();
-                  batch.removeIf(call -> !call.enter(Addition.Stage.IN_WRITE));
-                  if (batch.isEmpty()) {
-                    throw Addition.notSent();
-                  }
-                  long number = old.map(value -> parse(value.utf8())).orElse(0L);
-                  return Bytes.of(Long.toString(addAll(number, batch, answers)));
-                })
-            .isPresent();
+        KeyUpdate.attempt(
+            store,
+            Bytes.of(key),
+            old -> {
+              additions.answered();
+              batch.removeIf(call -> !call.enter(Addition.Stage.IN_WRITE));
+              if (batch.isEmpty()) {
+                throw Addition.notSent();
+              }
+              long number = old.map(value -> parse(value.utf8())).orElse(0L);
+              return Bytes.of(Long.toString(addAll(number, batch, answers)));
+            });
     additions.answered();
     if (written) {
       answers.forEach(Runnable::run);

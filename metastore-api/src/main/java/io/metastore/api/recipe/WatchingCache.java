@@ -15,6 +15,9 @@ import java.util.concurrent.TimeUnit;
 /** Cache whose contents a {@link CacheFeed} keeps current. Thread-safe. */
 final class WatchingCache extends PrefixCache {
 
+  /** Limit for {@link #isInTouch()} of the caches that recipes open. */
+  static final Duration STALENESS = Duration.ofSeconds(10);
+
   private static final Duration STALENESS_MIN = Duration.ofMillis(100);
 
   /** Time for the watch to deliver a revision before a waiting caller asks the store. */

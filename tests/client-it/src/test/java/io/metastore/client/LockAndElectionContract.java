@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Contract of locks and elections, for every kind of store. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-abstract class LockAndElectionContract extends LimitsContract {
+abstract class LockAndElectionContract extends TransactionContract {
   private static final Duration TTL = Duration.ofMinutes(1);
   private static final long SOON_SECONDS = 60;
 

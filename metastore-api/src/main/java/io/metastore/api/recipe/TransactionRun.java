@@ -1,0 +1,159 @@
+package io.metastore.api.recipe;
+
+import io.metastore.api.Bytes;
+import io.metastore.api.Compare;
+import io.metastore.api.KeyValue;
+import io.metastore.api.Keys;
+import io.metastore.api.Put;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.RefusedException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * One run of a transaction's function: its reads, the writes that wait for the commit, and its
+ * required conditions. All keys are whole keys. Not thread-safe.
+ */
+final class TransactionRun {
+  private final ReadSet reads;
+  // Empty for a deletion. Each put has a value.
+  private final Map<Bytes, Optional<Put>> writes = new LinkedHashMap<>();
+  private final List<Compare> required = new ArrayList<>();
+  private boolean ended;
+
+  TransactionRun(ReadSet reads) {
+    this.reads = reads;
+  }
+
+  /** Runs the function. The failure of a read takes the place of its result or its exception. */
+  <T> T call(Function<TransactionRun, T> function) {
+    T result;
+    try {
+      result = function.apply(this);
+    } catch (RuntimeException e) {
+      reads.requireComplete();
+      throw e;
+    } finally {
+      ended = true;
+    }
+    reads.requireComplete();
+    return result;
+  }
+
+  Optional<Bytes> get(Bytes key) {
+    requireRunning();
+    Optional<Put> own = writes.get(key);
+    return own != null ? own.flatMap(Put::value) : reads.get(key).map(KeyValue::value);
+  }
+
+  SortedMap<Bytes, Bytes> list(Keys keys) {
+    requireRunning();
+    SortedMap<Bytes, Bytes> values = new TreeMap<>();
+    reads.list(keys).forEach(entry -> values.put(entry.key(), entry.value()));
+    writes.forEach(
+        (key, put) -> {
+          if (contains(keys, key)) {
+            put.flatMap(Put::value)
+                .ifPresentOrElse(value -> values.put(key, value), () -> values.remove(key));
+          }
+        });
+    return values;
+  }
+
+  private static boolean contains(Keys keys, Bytes key) {
+    return switch (keys) {
+      case Keys.One(Bytes one) -> key.equals(one);
+      case Keys.From(Bytes from) -> key.compareTo(from) >= 0;
+      case Keys.Between(Bytes from, Bytes to) -> key.compareTo(from) >= 0 && key.compareTo(to) < 0;
+    };
+  }
+
+  void prefetch(Collection<Bytes> keys) {
+    requireRunning();
+    reads.prefetch(keys);
+  }
+
+  void put(Bytes key, Put put) {
+    requireRunning();
+    Optional<Bytes> value = put.value();
+    OptionalLong lease = put.lease();
+    if (value.isEmpty() || lease.isEmpty()) {
+      Bytes present = get(key).orElseThrow(() -> nothingToKeep(key));
+      value = Optional.of(value.orElse(present));
+      if (lease.isEmpty() && writes.containsKey(key)) {
+        lease = writes.get(key).orElseThrow().lease();
+      }
+    }
+    writes.put(key, Optional.of(new Put(key, value, lease, false)));
+  }
+
+  private static RefusedException nothingToKeep(Bytes key) {
+    return new RefusedException(
+        ErrorCode.KEY_NOT_FOUND, key + " does not exist, so a put cannot keep its value or lease");
+  }
+
+  void delete(Bytes key) {
+    requireRunning();
+    writes.put(key, Optional.empty());
+  }
+
+  void require(Compare condition) {
+    requireRunning();
+    required.add(condition);
+  }
+
+  private void requireRunning() {
+    if (ended) {
+      throw new IllegalStateException("the transaction has ended: use it only inside its function");
+    }
+  }
+
+  ReadSet reads() {
+    return reads;
+  }
+
+  Map<Bytes, Optional<Put>> writes() {
+    return writes;
+  }
+
+  List<Compare> required() {
+    return required;
+  }
+
+  /** Returns the keys that were both read and written. Two such runs cannot both commit. */
+  Set<Bytes> contested() {
+    Set<Bytes> keys = new LinkedHashSet<>(writes.keySet());
+    keys.retainAll(reads.seen().entries().keySet());
+    return keys;
+  }
+
+  /** Returns the keys that were read, as the commit at a revision has left them. */
+  KnownKeys afterCommit(long revision) {
+    KnownKeys before = reads.seen();
+    Map<Bytes, Optional<KeyValue>> after = new HashMap<>(before.entries());
+    writes.forEach(
+        (key, put) -> after.replace(key, put.map(one -> stored(one, before.entry(key), revision))));
+    return new KnownKeys(revision, after);
+  }
+
+  private static KeyValue stored(Put put, Optional<KeyValue> old, long revision) {
+    return new KeyValue(
+        put.key(),
+        put.value().orElseThrow(),
+        old.map(KeyValue::createRevision).orElse(revision),
+        revision,
+        old.map(KeyValue::version).orElse(0L) + 1,
+        put.lease().orElse(old.map(KeyValue::lease).orElse(0L)));
+  }
+}

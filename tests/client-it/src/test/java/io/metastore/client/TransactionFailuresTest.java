@@ -1,0 +1,158 @@
+package io.metastore.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.metastore.api.Metastore;
+import io.metastore.api.Transaction;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.RefusedException;
+import io.metastore.api.error.UnavailableException;
+import io.metastore.api.error.UnknownOutcomeException;
+import io.metastore.testkit.Await;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests of transactions as functions, with failures at chosen calls. */
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class TransactionFailuresTest {
+  @RegisterExtension static final SharedStore SHARED = new SharedStore();
+
+  private final Metastore real = SHARED.store();
+  private final ScriptedStore script = new ScriptedStore(real);
+  private final Metastore store = script.store();
+  private final AtomicInteger runs = new AtomicInteger();
+
+  private static ScriptedStore.Step failing(ErrorCode code) {
+    return call -> {
+      throw MetastoreException.of(code);
+    };
+  }
+
+  private void loseNextAnswer() {
+    script.next(
+        "txn",
+        call -> {
+          var unused = call.call();
+          throw MetastoreException.of(ErrorCode.TIMEOUT);
+        });
+  }
+
+  private void append(Transaction tx) {
+    runs.incrementAndGet();
+    tx.put("/text", tx.get("/text").orElse("") + "+");
+  }
+
+  private String text() {
+    return real.get("/text").orElseThrow().valueText();
+  }
+
+  @Test
+  void commitWhoseAnswerIsLostIsReportedAndNotRepeated() {
+    for (int call = 1; call <= 2; call++) {
+      loseNextAnswer();
+      assertThrows(UnknownOutcomeException.class, () -> store.transactWithoutResult(this::append));
+      assertEquals("+".repeat(call), text());
+      assertEquals(call, runs.get());
+    }
+    loseNextAnswer();
+    assertThrows(
+        UnknownOutcomeException.class,
+        () -> store.transactWithoutResult(tx -> tx.put("/blind", "")));
+    assertEquals(1, real.get("/blind").orElseThrow().version());
+  }
+
+  @Test
+  void commitWhoseRequestIsLostHappensOnce() {
+    real.put("/text", "");
+    script.next("txn", failing(ErrorCode.TIMEOUT));
+    store.transactWithoutResult(this::append);
+    assertEquals("+", text());
+    assertEquals(1, runs.get());
+  }
+
+  @Test
+  void transactionOutlastsAnOutageButNoRefusal() {
+    script.next("range", failing(ErrorCode.NO_LEADER));
+    script.next("txn", failing(ErrorCode.NO_LEADER));
+    store.transactWithoutResult(this::append);
+    assertEquals("+", text());
+    script.next("range", failing(ErrorCode.PERMISSION_DENIED));
+    assertThrows(RefusedException.class, () -> store.transactWithoutResult(this::append));
+    assertEquals(4, runs.get());
+  }
+
+  @Test
+  void runWhoseRevisionIsCompactedWritesNothingEvenIfItCatchesThat() {
+    store.transactWithoutResult(
+        tx -> {
+          append(tx);
+          if (runs.get() == 1) {
+            real.put("/other", "");
+            real.compact(real.put("/other", "").revision());
+            assertThrows(RefusedException.class, () -> tx.get("/other"));
+          }
+        });
+    assertEquals(2, runs.get());
+    assertEquals("+", text());
+  }
+
+  @Test
+  void readAtAMemberThatLagsWaitsForIt() {
+    script.next("range", Callable::call);
+    script.next("range", failing(ErrorCode.FUTURE_REV));
+    store.transactWithoutResult(
+        tx -> {
+          append(tx);
+          assertEquals(Optional.empty(), tx.get("/other"));
+        });
+    assertEquals(1, runs.get());
+  }
+
+  @Test
+  void endlessConflictsEndWithTheTimeoutAndNameTheKey() {
+    Metastore hasty = real.withTimeout(Duration.ofMillis(200));
+    Consumer<Transaction> loser =
+        tx -> {
+          append(tx);
+          real.put("/text", "rival");
+        };
+    // Repeated, because a single request may time out on a busy machine.
+    Await.until(
+        "the conflicts are named",
+        () -> {
+          MetastoreException e =
+              assertThrows(MetastoreException.class, () -> hasty.transactWithoutResult(loser));
+          return e instanceof UnavailableException
+              && String.valueOf(e.getMessage()).contains("the key /text");
+        });
+    assertEquals("rival", text());
+  }
+
+  @Test
+  void transactionWithPrefetchNeedsTwoRequests() {
+    AtomicInteger requests = new AtomicInteger();
+    script.next("range", failing(ErrorCode.PERMISSION_DENIED));
+    script.replaceAll(
+        txn -> true,
+        txn -> {
+          requests.incrementAndGet();
+          return real.txn(txn);
+        });
+    List<String> keys = List.of("/a", "/b", "/c", "/d");
+    store.transactWithoutResult(
+        tx -> {
+          tx.prefetch(keys);
+          keys.forEach(key -> tx.put(key, tx.get(key).orElse("new")));
+        });
+    assertEquals(2, requests.get());
+  }
+}

@@ -114,11 +114,6 @@
     <property name="id" value="apply"/>
     <property name="files" value="^(?!.*/io/metastore/core/(apply|auth|compact|count|digest|keyindex|member|mirror|mvcc|mvcc/range|origin|quota|txn)/\w+\.java)"/>
   </module>
-  <!-- Programs name the components of this record, so they cannot be grouped. -->
-  <module name="SuppressionSingleFilter">
-    <property name="id" value="parameters"/>
-    <property name="files" value="/OpenOptions\.java"/>
-  </module>
   <!-- A replacement for a class of Ratis' server takes the locks that the server takes. -->
   <module name="SuppressionSingleFilter">
     <property name="id" value="synchronized"/>

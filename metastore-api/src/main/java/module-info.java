@@ -59,6 +59,11 @@ module io.metastore.api {
       io.metastore.raft,
       io.metastore.spring,
       io.metastore.tools;
+  exports io.metastore.api.provider to
+      io.metastore.client,
+      io.metastore.client.plain,
+      io.metastore.embedded,
+      io.metastore.raft;
   exports io.metastore.api.recipe to
       io.metastore.app,
       io.metastore.client,
@@ -74,6 +79,6 @@ module io.metastore.api {
       io.metastore.vertx;
   exports io.metastore.api.storage;
 
-  uses io.metastore.api.EmbeddedProvider;
-  uses io.metastore.api.RemoteProvider;
+  uses io.metastore.api.provider.EmbeddedProvider;
+  uses io.metastore.api.provider.RemoteProvider;
 }

@@ -27,7 +27,7 @@ module io.metastore.raft {
   uses io.metastore.raft.embedded.FrontEndProvider;
   uses io.metastore.raft.transport.PeerTransportProvider;
 
-  provides io.metastore.api.EmbeddedProvider with
+  provides io.metastore.api.provider.EmbeddedProvider with
       io.metastore.raft.embedded.NodeProvider;
   provides org.apache.ratis.metrics.MetricRegistries with
       io.metastore.raft.ratis.RatisMetrics;

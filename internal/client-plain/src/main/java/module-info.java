@@ -27,6 +27,6 @@ module io.metastore.client.plain {
 
   provides io.grpc.NameResolverProvider with
       io.metastore.client.EndpointResolver.Provider;
-  provides io.metastore.api.RemoteProvider with
+  provides io.metastore.api.provider.RemoteProvider with
       io.metastore.client.GrpcProvider;
 }

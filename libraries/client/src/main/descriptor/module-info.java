@@ -12,7 +12,7 @@ module io.metastore.client {
   uses io.metastore.client.shaded.io.grpc.ManagedChannelProvider;
   uses io.metastore.client.shaded.io.grpc.NameResolverProvider;
 
-  provides io.metastore.api.RemoteProvider with
+  provides io.metastore.api.provider.RemoteProvider with
       io.metastore.client.shaded.client.GrpcProvider;
   provides io.metastore.client.shaded.io.grpc.LoadBalancerProvider with
       io.metastore.client.shaded.io.grpc.internal.PickFirstLoadBalancerProvider;

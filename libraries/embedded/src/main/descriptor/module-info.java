@@ -20,11 +20,11 @@ module io.metastore.embedded {
   uses io.metastore.embedded.shaded.raft.embedded.FrontEndProvider;
   uses io.metastore.embedded.shaded.raft.transport.PeerTransportProvider;
 
-  provides io.metastore.api.EmbeddedProvider with
+  provides io.metastore.api.provider.EmbeddedProvider with
       io.metastore.embedded.shaded.raft.embedded.NodeProvider;
   provides io.metastore.api.hooks.HookedMemberProvider with
       io.metastore.embedded.HookedNodeProvider;
-  provides io.metastore.api.RemoteProvider with
+  provides io.metastore.api.provider.RemoteProvider with
       io.metastore.embedded.shaded.client.GrpcProvider;
   provides io.metastore.embedded.shaded.io.grpc.LoadBalancerProvider with
       io.metastore.embedded.shaded.io.grpc.internal.PickFirstLoadBalancerProvider;

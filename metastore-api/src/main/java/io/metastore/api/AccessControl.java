@@ -17,8 +17,8 @@ public interface AccessControl {
   boolean isEnabled();
 
   /**
-   * Turns authentication on. A client needs a {@linkplain ConnectOptions#asUser user} from then on.
-   * A client that was connected with a user before logs in by itself.
+   * Turns authentication on. A client needs a {@linkplain RemoteSetup#asUser user} from then on. A
+   * client that was connected with a user before logs in by itself.
    *
    * @throws RefusedException unless there is a user {@code root} with the role {@code root}
    */

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
 
@@ -25,7 +24,7 @@ public interface Administration {
 
   /**
    * Adds a voter that has not started yet. An embedded member that {@linkplain
-   * OpenOptions.Member#joining joins} adds itself, and needs neither this nor {@link #addLearner}.
+   * EmbeddedSetup#joining joins} adds itself, and needs neither this nor {@link #addLearner}.
    *
    * @param peerUrls URLs at which the other members will reach it
    * @throws IllegalArgumentException if there is no URL, or one lacks its scheme, host or port
@@ -154,41 +153,4 @@ public interface Administration {
 
   /** Returns the users and roles. */
   AccessControl access();
-
-  /**
-   * Fills the empty directory of a member of a new cluster from a snapshot. Call it for each member
-   * with the same file, and then open the members with the same options. A server can start on the
-   * directory too. Needs the module {@code metastore-raft} and the storage engine.
-   *
-   * <p>The revision jumps over all revisions that were given out before. Those after the snapshot
-   * count as compacted. So fencing tokens keep growing, and clients that have seen lost writes read
-   * their keys again.
-   *
-   * @throws IllegalArgumentException if the options have no directory, or are those of a member
-   *     that only joins
-   * @throws RefusedException if the file is missing or damaged, or the directory has data; nothing
-   *     is changed then
-   */
-  static void restoreSnapshot(Path file, OpenOptions member) {
-    Objects.requireNonNull(file, "file");
-    Objects.requireNonNull(member, "member");
-    Providers.restore(file, member, EmbeddedProvider.JUMP);
-  }
-
-  /**
-   * Restores a snapshot at a revision of your choice, for a copy or a move. Two such restores of
-   * one snapshot give out the same revisions.
-   *
-   * @param revisionBump added to the revision, which compacts the history; 0 to keep the revision
-   *     and the history
-   * @see #restoreSnapshot(Path, OpenOptions)
-   */
-  static void restoreSnapshot(Path file, OpenOptions member, long revisionBump) {
-    Objects.requireNonNull(file, "file");
-    Objects.requireNonNull(member, "member");
-    if (revisionBump < 0 || revisionBump > Long.MAX_VALUE / 2) {
-      throw new IllegalArgumentException("revisionBump must be from 0 to 2^62: " + revisionBump);
-    }
-    Providers.restore(file, member, revisionBump);
-  }
 }

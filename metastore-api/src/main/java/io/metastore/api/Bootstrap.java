@@ -53,11 +53,6 @@ public sealed interface Bootstrap {
       }
     }
 
-    /** Creates the bootstrap of a member that is no replica. */
-    public Join(List<URI> members, boolean promoted) {
-      this(members, promoted, false);
-    }
-
     /**
      * Returns the bootstrap of a replica: a local copy of the store that never votes. It answers
      * reads and watches itself, and sends writes to the leader. The cluster never waits for it.

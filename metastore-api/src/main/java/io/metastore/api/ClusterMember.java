@@ -25,10 +25,4 @@ public record ClusterMember(
     peerUrls = List.copyOf(peerUrls);
     clientUrls = List.copyOf(clientUrls);
   }
-
-  /** Creates the entry of a member that is no replica. */
-  public ClusterMember(
-      long id, String name, List<URI> peerUrls, List<URI> clientUrls, boolean learner) {
-    this(id, name, peerUrls, clientUrls, learner, false);
-  }
 }

@@ -4,29 +4,32 @@ import io.metastore.api.host.Arguments;
 import io.metastore.api.host.CheckReturnValue;
 import io.metastore.api.net.HostPort;
 import java.net.URI;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
- * Options for a connection to servers: addresses, timeout, TLS and user. Immutable.
+ * Values that a {@link RemoteSetup} has collected. Programs need only {@link User}. The rest is for
+ * MetaStore's own modules, and any release may change it. Immutable.
  *
  * @param endpoints client URLs of the members of one cluster, at least one; either all {@code
  *     https} or all {@code http}
- * @param requestTimeout time that a call may take, positive; 7 seconds by default
- * @param tls certificates for {@code https}
+ * @param requestTimeout time that a call may take, positive
+ * @param tls key and CAs for {@code https}; empty for no key, and the CAs that the JDK trusts
  * @param user the user to log in as, for clusters with authentication
- * @param followsMembers true if the endpoints follow the cluster; see {@link #followingMembers()}
+ * @param credentials supplier of the user, in place of a fixed one
+ * @param followsMembers true if the endpoints follow the cluster's members
  */
 @CheckReturnValue
 public record ConnectOptions(
     List<URI> endpoints,
     Duration requestTimeout,
-    Tls tls,
+    Optional<TlsSource> tls,
     Optional<User> user,
+    Optional<Supplier<User>> credentials,
     boolean followsMembers) {
   /** Default time of a call, also for an embedded store. */
   static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
@@ -41,9 +44,11 @@ public record ConnectOptions(
    */
   public ConnectOptions {
     endpoints = List.copyOf(Objects.requireNonNull(endpoints, "endpoints"));
-    Objects.requireNonNull(tls, "tls");
-    Objects.requireNonNull(user, "user");
+
     requestTimeout = Arguments.limited(requestTimeout, "requestTimeout");
+    if (user.isPresent() && credentials.isPresent()) {
+      throw new IllegalArgumentException("withCredentials cannot be combined with asUser");
+    }
     if (endpoints.isEmpty()) {
       throw new IllegalArgumentException("at least one endpoint is needed");
     }
@@ -56,68 +61,9 @@ public record ConnectOptions(
         throw new IllegalArgumentException("endpoints must be all https or all http: " + endpoints);
       }
     }
-    if (!endpoints.getFirst().getScheme().equals("https") && !tls.equals(Tls.DEFAULT)) {
+    if (!endpoints.getFirst().getScheme().equals("https") && tls.isPresent()) {
       throw new IllegalArgumentException(
           "tls is set, but the endpoints are not https: " + endpoints);
-    }
-  }
-
-  /** Creates options whose endpoints do not change. */
-  public ConnectOptions(
-      List<URI> endpoints, Duration requestTimeout, Tls tls, Optional<User> user) {
-    this(endpoints, requestTimeout, tls, user, false);
-  }
-
-  /**
-   * TLS settings. All files are PEM files. When they change, new connections use them.
-   *
-   * @param trusted certificates of the authorities that sign the servers' certificates; empty for
-   *     the authorities that the JDK trusts
-   * @param identity certificate of this client, for servers that ask for one
-   * @param source key and authorities in another form, instead of the two other components
-   */
-  public record Tls(
-      Optional<Path> trusted, Optional<Identity> identity, Optional<TlsSource> source) {
-    private static final Tls DEFAULT = new Tls(Optional.empty(), Optional.empty());
-
-    /** Checks that no component is null, and that a source comes without files. */
-    public Tls {
-      Objects.requireNonNull(trusted, "trusted");
-      Objects.requireNonNull(identity, "identity");
-      if (source.isPresent() && (trusted.isPresent() || identity.isPresent())) {
-        throw new IllegalArgumentException(
-            "withTls cannot be combined with trusting or identifiedBy");
-      }
-      if (source.orElse(null) instanceof TlsSource.Pem pem
-          && !pem.hasKey()
-          && pem.authorities().isPresent()) {
-        trusted = pem.authorities();
-        source = Optional.empty();
-      }
-    }
-
-    /** Creates settings with files. */
-    public Tls(Optional<Path> trusted, Optional<Identity> identity) {
-      this(trusted, identity, Optional.empty());
-    }
-
-    /** Returns the default: the authorities that the JDK trusts, and no client certificate. */
-    public static Tls ofJdk() {
-      return DEFAULT;
-    }
-  }
-
-  /**
-   * Certificate of a client, with its private key.
-   *
-   * @param certificate file with the certificate and the chain of its authorities
-   * @param key file with the private key, without a password
-   */
-  public record Identity(Path certificate, Path key) {
-    /** Checks that no component is null. */
-    public Identity {
-      Objects.requireNonNull(certificate, "certificate");
-      Objects.requireNonNull(key, "key");
     }
   }
 
@@ -150,57 +96,45 @@ public record ConnectOptions(
     return new ConnectOptions(
         Arrays.stream(endpoints).map(URI::create).toList(),
         REQUEST_TIMEOUT,
-        Tls.DEFAULT,
-        Optional.empty());
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        false);
   }
 
   /** Returns these options with another timeout for calls. */
   public ConnectOptions withRequestTimeout(Duration timeout) {
-    return new ConnectOptions(endpoints, timeout, tls, user, followsMembers);
+    return new ConnectOptions(endpoints, timeout, tls, user, credentials, followsMembers);
   }
 
-  /**
-   * Returns these options with endpoints that follow the cluster's members. The client then reads
-   * the list of members every two seconds. It adds the client URLs that they advertise, and drops
-   * those of removed members. {@link Metastore#endpoints()} returns the present endpoints.
-   *
-   * <p>An advertised URL is used only if it has the scheme of the given endpoints, and once it has
-   * answered with the id of their cluster. A given endpoint that no member advertises, such as a
-   * load balancer, stays in use while no member can be reached.
-   *
-   * <p>If the given endpoints lead to replicas, the client follows only the replicas. If they lead
-   * to voters, it follows no replica. If they lead to both kinds, it follows all members.
-   */
-  public ConnectOptions followingMembers() {
-    return new ConnectOptions(endpoints, requestTimeout, tls, user, true);
-  }
-
-  /** Returns these options with a file of trusted authorities for the servers' certificates. */
-  public ConnectOptions trusting(Path certificates) {
-    return with(new Tls(Optional.of(certificates), tls.identity(), tls.source()));
-  }
-
-  /** Returns these options with a client certificate and its private key. */
-  public ConnectOptions identifiedBy(Path certificate, Path key) {
-    return with(new Tls(tls.trusted(), Optional.of(new Identity(certificate, key)), tls.source()));
-  }
-
-  /**
-   * Returns these options with a key store, an {@code SSLContext} or an encrypted key.
-   *
-   * @throws IllegalArgumentException if {@link #trusting} or {@link #identifiedBy} is used too
-   */
+  /** Returns these options with a key and CAs. */
   public ConnectOptions withTls(TlsSource source) {
-    return with(new Tls(tls.trusted(), tls.identity(), Optional.of(source)));
+    return new ConnectOptions(
+        endpoints, requestTimeout, Optional.of(source), user, credentials, followsMembers);
   }
 
-  ConnectOptions with(Tls other) {
-    return new ConnectOptions(endpoints, requestTimeout, other, user, followsMembers);
+  /** Returns these options for a connection to one endpoint only. */
+  public ConnectOptions only(URI endpoint) {
+    return new ConnectOptions(List.of(endpoint), requestTimeout, tls, user, credentials, false);
+  }
+
+  ConnectOptions followingMembers() {
+    return new ConnectOptions(endpoints, requestTimeout, tls, user, credentials, true);
+  }
+
+  ConnectOptions withCredentials(Supplier<User> supplier) {
+    return new ConnectOptions(
+        endpoints, requestTimeout, tls, user, Optional.of(supplier), followsMembers);
   }
 
   /** Returns these options with a user to log in as, whenever authentication is on. */
   public ConnectOptions asUser(String name, String password) {
     return new ConnectOptions(
-        endpoints, requestTimeout, tls, Optional.of(new User(name, password)), followsMembers);
+        endpoints,
+        requestTimeout,
+        tls,
+        Optional.of(new User(name, password)),
+        credentials,
+        followsMembers);
   }
 }

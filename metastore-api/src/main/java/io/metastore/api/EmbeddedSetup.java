@@ -2,23 +2,25 @@ package io.metastore.api;
 
 import static java.util.Objects.requireNonNull;
 
-import io.metastore.api.OpenOptions.Maintenance;
-import io.metastore.api.OpenOptions.Member;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.api.host.Arguments;
 import io.metastore.api.host.CanIgnoreReturnValue;
 import io.metastore.api.host.CheckReturnValue;
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.net.HostPort;
+import io.metastore.api.provider.EmbeddedProvider;
+import io.metastore.api.provider.Providers;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -37,18 +39,22 @@ import java.util.stream.Stream;
  */
 @CheckReturnValue
 public final class EmbeddedSetup {
-  /** Age up to which a store of {@link Metastore#embedded} keeps its history. */
-  static final Duration HISTORY = Duration.ofHours(1);
 
-  private final SetupDraft values;
+  /** Sockets take a multiple of the election timeout, as an int of milliseconds. */
+  private static final int ELECTION_DAYS_MAX = 7;
 
-  private EmbeddedSetup(SetupDraft values) {
-    this.values = values;
-  }
+  private final OpenOptions options;
 
-  /** Returns a setup that begins with a record, which by default keeps all history. */
-  public static EmbeddedSetup of(OpenOptions options) {
-    return new EmbeddedSetup(new SetupDraft(requireNonNull(options, "options")));
+  EmbeddedSetup(OpenOptions options) {
+    boolean named = options.peerAddress != null;
+    if (options.cluster != null && (named || !(options.bootstrap instanceof Bootstrap.Found))) {
+      throw new IllegalArgumentException(
+          "an AutoCluster chooses its members, but the options name "
+              + (named ? options.name : options.bootstrap));
+    }
+    this.options = options;
+    // Checks the address to listen on.
+    var unused = options.cluster();
   }
 
   /**
@@ -80,8 +86,14 @@ public final class EmbeddedSetup {
    * @param token text that all members of the cluster have, and no others
    */
   public EmbeddedSetup asMember(String name, Map<String, URI> founders, String token) {
-    Member listed = Member.of(name, founders, token);
-    return asMember(name, listed.peerUrl(), listed.initialCluster(), token);
+    URI own = founders.get(name);
+    if (own == null) {
+      throw new IllegalArgumentException(
+          name + " is not in the initial cluster " + founders.keySet());
+    }
+    Map<String, List<URI>> urls = new HashMap<>();
+    founders.forEach((founder, url) -> urls.put(founder, List.of(url)));
+    return asMember(name, own, urls, token);
   }
 
   /** Names a member that founds a cluster alone, or is {@linkplain #joining joining} one. */
@@ -92,8 +104,15 @@ public final class EmbeddedSetup {
   /** Like {@link #asMember(String, Map, String)}, for founders that have several peer URLs. */
   public EmbeddedSetup asMember(
       String name, URI peerUrl, Map<String, List<URI>> founders, String token) {
-    return with(
-        MemberDraft.edit(member(), draft -> draft.identity(name, peerUrl, founders, token)));
+    HostPort address = HostPort.of(peerUrl);
+    return edit(
+        copy -> {
+          copy.name = requireNonNull(name, "name");
+          copy.peerUrl = peerUrl;
+          copy.peerAddress = new InetSocketAddress(address.host(), address.port());
+          copy.founders = Map.copyOf(founders);
+          copy.token = requireNonNull(token, "token");
+        });
   }
 
   /**
@@ -103,7 +122,7 @@ public final class EmbeddedSetup {
    * @param members peer URLs of one or more members
    */
   public EmbeddedSetup joining(URI... members) {
-    return withBootstrap(new Bootstrap.Join(List.of(members), true));
+    return withBootstrap(new Bootstrap.Join(List.of(members), true, false));
   }
 
   /**
@@ -118,7 +137,11 @@ public final class EmbeddedSetup {
 
   /** Sets how the member of {@link #asMember} gets into its cluster. By default it is a founder. */
   public EmbeddedSetup withBootstrap(Bootstrap way) {
-    return with(member().withBootstrap(way)).edit(copy -> copy.needsPeers = true);
+    return edit(
+        copy -> {
+          copy.bootstrap = requireNonNull(way, "bootstrap");
+          copy.needsPeers = true;
+        });
   }
 
   /** Sets where the store listens for other members. The default is the address of its peer URL. */
@@ -137,7 +160,7 @@ public final class EmbeddedSetup {
    *     metastore-transport-grpc}
    */
   public EmbeddedSetup withPeerTransport(String name) {
-    return with(member().withPeerTransport(name));
+    return edit(copy -> copy.peerTransport = requireNonNull(name, "peerTransport"));
   }
 
   /**
@@ -148,7 +171,11 @@ public final class EmbeddedSetup {
    *     default
    */
   public EmbeddedSetup withElections(Duration heartbeat, Duration timeout) {
-    return with(member().withElections(heartbeat, timeout));
+    return edit(
+        copy -> {
+          copy.heartbeatInterval = electionTime(heartbeat, "heartbeatInterval");
+          copy.electionTimeout = electionTime(timeout, "electionTimeout");
+        });
   }
 
   /**
@@ -158,22 +185,24 @@ public final class EmbeddedSetup {
    * @param source has both a key and CAs
    */
   public EmbeddedSetup withTls(TlsSource source) {
-    OpenChecks.requireAuthorities(requireNonNull(source, "tls"));
-    if (source instanceof TlsSource.Pem pem && pem.password().isEmpty()) {
-      Path authorities = pem.authorities().orElseThrow();
-      return with(member().withTls(new OpenOptions.Tls(pem.certificate(), pem.key(), authorities)));
+    if (source instanceof TlsSource.Pem files && files.authorities().isEmpty()) {
+      throw new IllegalArgumentException("a member needs a file of trusted CAs: " + source);
     }
-    return with(member().withTls(source));
+    if (source instanceof TlsSource.Pem files && !files.hasKey()) {
+      throw new IllegalArgumentException(
+          "a member needs a certificate and its key: use TlsSource.ofPem");
+    }
+    return edit(copy -> copy.tls = requireNonNull(source, "tls"));
   }
 
   /** Opens a port for etcd's clients; port 0 chooses a free one. By default there is none. */
   public EmbeddedSetup servingClients(InetSocketAddress address) {
-    return with(options().servingClients(address));
+    return edit(copy -> copy.clients = requireNonNull(address, "clients"));
   }
 
   /** Sets the directory of the log and the data. The storage engine stays the same. */
   public EmbeddedSetup withDirectory(Path directory) {
-    return with(options().withDirectory(directory));
+    return edit(copy -> copy.directory = requireNonNull(directory, "directory"));
   }
 
   /** Chooses the storage engine by its name, such as {@code rocksdb} or {@code memory}. */
@@ -183,12 +212,16 @@ public final class EmbeddedSetup {
 
   /** Chooses the storage engine and its settings. */
   public EmbeddedSetup withStorage(String name, Map<String, String> settings) {
-    return with(options().withStorage(name, settings));
+    return edit(
+        copy -> {
+          copy.storage = requireNonNull(name, "storage");
+          copy.storageSettings = Map.copyOf(settings);
+        });
   }
 
   /** Sets the time that a call may take. The default is 7 seconds. */
   public EmbeddedSetup withRequestTimeout(Duration timeout) {
-    return with(options().withRequestTimeout(timeout));
+    return edit(copy -> copy.requestTimeout = Arguments.limited(timeout, "requestTimeout"));
   }
 
   /**
@@ -198,12 +231,15 @@ public final class EmbeddedSetup {
    * @param bytes from 16 MiB to the size of the heap, which is the default
    */
   public EmbeddedSetup withMemory(long bytes) {
-    return with(options().withMemory(bytes));
+    return edit(copy -> copy.memoryBytes = new MemoryBudget(bytes).bytes());
   }
 
   /** Sets the length of the longest key that a put may have. The default, 0, is no limit. */
   public EmbeddedSetup withKeyLimit(int bytes) {
-    return with(options().withKeyLimit(bytes));
+    if (bytes < 0) {
+      throw new IllegalArgumentException("keyBytesMax cannot be negative: " + bytes);
+    }
+    return edit(copy -> copy.keyBytesMax = bytes);
   }
 
   /**
@@ -212,8 +248,7 @@ public final class EmbeddedSetup {
    * @param bytes from 1 KiB to 256 MiB; 1.5 MiB by default
    */
   public EmbeddedSetup withRequestLimit(int bytes) {
-    return edit(
-        copy -> copy.requestBytesMax = SetupDraft.limit("requestLimit", bytes, 1 << 10, 256 << 20));
+    return edit(copy -> copy.requestBytesMax = within("requestLimit", bytes, 1 << 10, 256 << 20));
   }
 
   /**
@@ -223,7 +258,7 @@ public final class EmbeddedSetup {
    * @param operations from 1 to a million; 128 by default
    */
   public EmbeddedSetup withTxnLimit(int operations) {
-    return edit(copy -> copy.txnOpsMax = SetupDraft.limit("txnLimit", operations, 1, 1_000_000));
+    return edit(copy -> copy.txnOpsMax = within("txnLimit", operations, 1, 1_000_000));
   }
 
   /**
@@ -231,16 +266,12 @@ public final class EmbeddedSetup {
    * watched, but every key keeps its present value. In a cluster, the leader's limit applies.
    */
   public EmbeddedSetup keepingHistory(Duration time) {
-    return with(options().keepingHistory(time)).edit(copy -> copy.defaultHistory = false);
-  }
-
-  EmbeddedSetup keepingByDefault(Duration time) {
-    return keepingHistory(time).edit(copy -> copy.defaultHistory = true);
+    return keeping(requireNonNull(time, "history"), 0);
   }
 
   /** Limits the history by the number of revisions instead of their age; 0 keeps all. */
   public EmbeddedSetup keepingRevisions(long count) {
-    return with(options().keepingRevisions(count)).edit(copy -> copy.defaultHistory = false);
+    return keeping(Duration.ZERO, count);
   }
 
   /** Removes the limit of the history, which then grows until {@link Metastore#compact}. */
@@ -254,14 +285,12 @@ public final class EmbeddedSetup {
    * @param bytes 0 for 2 GiB; negative for no limit, which is the default
    */
   public EmbeddedSetup withQuota(long bytes) {
-    return with(options().withQuota(bytes));
+    return edit(copy -> copy.quotaBytes = bytes);
   }
 
   /** Sets whether the store disarms its alarm below 90 % of the quota. The default is false. */
   public EmbeddedSetup withQuotaAutoDisarm(boolean automatic) {
-    Maintenance old = options().maintenance();
-    var changed = new Maintenance(old.history(), old.revisions(), old.quotaBytes(), automatic);
-    return with(options().withMaintenance(changed));
+    return edit(copy -> copy.quotaAutoDisarm = automatic);
   }
 
   /** Saves an {@linkplain BackupPlan#archive archive} with its defaults to a target. */
@@ -277,11 +306,12 @@ public final class EmbeddedSetup {
    */
   public EmbeddedSetup backingUp(BackupPlan plan) {
     boolean archive = requireNonNull(plan, "plan").isArchive();
-    if (backups().stream().anyMatch(other -> other.isArchive() == archive)) {
+    if (options.backups.stream().anyMatch(other -> other.isArchive() == archive)) {
       throw new IllegalArgumentException(
           "backups: a store can have only one " + (archive ? "archive" : "plan of snapshots"));
     }
-    return edit(copy -> copy.backups = Stream.concat(backups().stream(), Stream.of(plan)).toList());
+    return edit(
+        copy -> copy.backups = Stream.concat(options.backups.stream(), Stream.of(plan)).toList());
   }
 
   /**
@@ -302,8 +332,8 @@ public final class EmbeddedSetup {
    */
   @CanIgnoreReturnValue
   public Metastore open() {
-    values.requireComplete();
-    return Providers.open(this);
+    requireComplete();
+    return provided(provider -> provider.open(this));
   }
 
   /**
@@ -319,74 +349,93 @@ public final class EmbeddedSetup {
    *     is changed then
    */
   public void restoreSnapshot(Path file) {
-    Administration.restoreSnapshot(file, founder());
-  }
-
-  /** Restores a snapshot for a copy or a move. A bump of 0 keeps the revision and the history. */
-  public void restoreSnapshot(Path file, long revisionBump) {
-    Administration.restoreSnapshot(file, founder(), revisionBump);
-  }
-
-  private OpenOptions founder() {
-    values.requireComplete();
-    // An instance begins with the directory of a single store, which gets a cluster id of its own.
-    Member alone = Member.alone().withPeerTransport(member().peerTransport());
-    return options().asMember(values.cluster == null ? member() : alone);
-  }
-
-  /** Returns those options that the record has. */
-  public OpenOptions options() {
-    return values.options;
-  }
-
-  /** Returns the settings of {@link #inCluster}; empty if there are none. */
-  public Optional<AutoCluster> cluster() {
-    return Optional.ofNullable(values.cluster);
-  }
-
-  /** Returns the plans of {@link #backingUp}: at most one archive and one plan of snapshots. */
-  public List<BackupPlan> backups() {
-    return values.backups;
-  }
-
-  /** Returns the time of {@link #finalizingUpgradesAfter}; empty by default. */
-  public Optional<Duration> finalizeUpgradesAfter() {
-    return Optional.ofNullable(values.finalizeAfter);
+    restore(file, EmbeddedProvider.JUMP);
   }
 
   /**
-   * Returns true if the history has a limit that the program has not chosen. That limit deletes
-   * nothing during its first period in a used directory.
+   * Restores a snapshot at a revision of your choice, for a copy or a move. Two such restores of
+   * one snapshot give out the same revisions.
+   *
+   * @param revisionBump added to the revision, which compacts the history; 0 keeps the revision and
+   *     the history
    */
-  public boolean hasDefaultHistory() {
-    return values.defaultHistory;
+  public void restoreSnapshot(Path file, long revisionBump) {
+    if (revisionBump < 0 || revisionBump > Long.MAX_VALUE / 2) {
+      throw new IllegalArgumentException("revisionBump must be from 0 to 2^62: " + revisionBump);
+    }
+    restore(file, revisionBump);
   }
 
-  /** Returns the size of {@link #withRequestLimit}; empty by default. */
-  public OptionalInt requestLimit() {
-    return values.requestBytesMax == 0
-        ? OptionalInt.empty()
-        : OptionalInt.of(values.requestBytesMax);
+  /**
+   * Returns the values, for MetaStore's own modules.
+   *
+   * @hidden
+   */
+  public OpenOptions options() {
+    return options;
   }
 
-  /** Returns the number of {@link #withTxnLimit}; empty by default. */
-  public OptionalInt txnLimit() {
-    return values.txnOpsMax == 0 ? OptionalInt.empty() : OptionalInt.of(values.txnOpsMax);
+  private void restore(Path file, long revisionBump) {
+    requireNonNull(file, "file");
+    requireComplete();
+    // An instance begins with the directory of a single store, which gets a cluster id of its own.
+    EmbeddedSetup founder = edit(copy -> copy.cluster = null);
+    var unused =
+        provided(
+            provider -> {
+              provider.restore(file, founder, revisionBump);
+              return file;
+            });
   }
 
-  private Member member() {
-    return options().member();
+  private <R> R provided(Function<EmbeddedProvider<EmbeddedSetup, Metastore>, R> call) {
+    return Providers.embedded(options.peerTransport.equals(OpenOptions.BUILT_IN), call);
   }
 
-  private EmbeddedSetup with(Member member) {
-    return with(options().asMember(member));
+  private void requireComplete() {
+    if (options.cluster != null) {
+      return;
+    }
+    if (options.needsPeers && options.peerAddress == null) {
+      throw new IllegalArgumentException(
+          "joining, asReplicaOf, withBootstrap and withPeerListen need a member: call asMember");
+    }
+    if (options.backups.stream().anyMatch(BackupPlan::restoresLostCluster)) {
+      throw new IllegalArgumentException(
+          "an archive restores a lost cluster only with automatic membership");
+    }
   }
 
-  private EmbeddedSetup with(OpenOptions options) {
-    return edit(copy -> copy.options = options);
+  private EmbeddedSetup keeping(Duration time, long revisions) {
+    if (time.isNegative() || revisions < 0) {
+      throw new IllegalArgumentException(
+          "history cannot be negative: " + time + ", " + revisions + " revisions");
+    }
+    return edit(
+        copy -> {
+          copy.history = time;
+          copy.revisions = revisions;
+          copy.defaultHistory = false;
+        });
   }
 
-  private EmbeddedSetup edit(Consumer<SetupDraft> change) {
-    return new EmbeddedSetup(values.edit(change));
+  private static Duration electionTime(Duration time, String name) {
+    if (Arguments.limited(time, name).compareTo(Duration.ofDays(ELECTION_DAYS_MAX)) > 0) {
+      throw new IllegalArgumentException(
+          name + " must be at most " + ELECTION_DAYS_MAX + " days: " + time);
+    }
+    return time;
+  }
+
+  private static int within(String name, int value, int min, int max) {
+    if (value < min || value > max) {
+      throw new IllegalArgumentException(
+          name + " must be from " + min + " to " + max + ": " + value);
+    }
+    return value;
+  }
+
+  private EmbeddedSetup edit(Consumer<OpenOptions> change) {
+    return new EmbeddedSetup(options.edit(change));
   }
 }

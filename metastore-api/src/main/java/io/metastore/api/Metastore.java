@@ -63,7 +63,7 @@ public interface Metastore extends AutoCloseable {
 
   /** Like {@link #embedded}, for a store that leaves nothing behind when it is closed. */
   static EmbeddedSetup inMemory() {
-    return EmbeddedSetup.of(OpenOptions.inMemory()).keepingByDefault(EmbeddedSetup.HISTORY);
+    return new EmbeddedSetup(new OpenOptions());
   }
 
   /**
@@ -73,40 +73,7 @@ public interface Metastore extends AutoCloseable {
    * @throws IllegalArgumentException if an endpoint is malformed, or http and https are mixed
    */
   static RemoteSetup remote(String... endpoints) {
-    return RemoteSetup.of(ConnectOptions.to(endpoints));
-  }
-
-  /**
-   * Opens a store in this JVM. Needs the module {@code metastore-embedded}, or {@code
-   * metastore-raft}, and a storage engine. With both modules, the first is used. New programs use
-   * {@link #embedded}, which has all options.
-   *
-   * @return the store. A single member is ready to answer; in a cluster, calls may still wait until
-   *     a majority of the members has started
-   * @throws RefusedException if the store cannot be opened; the message gives the reason and the
-   *     remedy
-   * @throws UnknownOutcomeException if the calling thread is interrupted; nothing is left running
-   */
-  static Metastore open(OpenOptions options) {
-    return EmbeddedSetup.of(options).open();
-  }
-
-  /**
-   * Connects to servers with the etcd v3 API. Needs the module {@code metastore-client}. This
-   * method sends nothing: an unreachable server is noticed by the first call. New programs use
-   * {@link #remote}, which has all options.
-   *
-   * @param endpoints URLs of the members of one cluster, for example {@code http://127.0.0.1:2379}
-   * @throws IllegalArgumentException if an endpoint is malformed
-   * @throws RefusedException if {@code metastore-client} is missing
-   */
-  static Metastore connect(String... endpoints) {
-    return connect(ConnectOptions.to(endpoints));
-  }
-
-  /** Connects to servers with options, such as TLS; see {@link #connect(String...)}. */
-  static Metastore connect(ConnectOptions options) {
-    return RemoteSetup.of(options).connect();
+    return new RemoteSetup(ConnectOptions.to(endpoints));
   }
 
   /**

@@ -2,11 +2,10 @@ package io.metastore.api;
 
 import io.metastore.api.host.CanIgnoreReturnValue;
 import io.metastore.api.host.CheckReturnValue;
+import io.metastore.api.provider.Providers;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Builder of a connection to servers. It begins with {@link Metastore#remote}.
@@ -18,36 +17,30 @@ import org.jspecify.annotations.Nullable;
 @CheckReturnValue
 public final class RemoteSetup {
   private final ConnectOptions options;
-  private final @Nullable Supplier<ConnectOptions.User> credentials;
 
-  private RemoteSetup(ConnectOptions options, @Nullable Supplier<ConnectOptions.User> credentials) {
-    if (options.user().isPresent() && credentials != null) {
-      throw new IllegalArgumentException("withCredentials cannot be combined with asUser");
-    }
+  RemoteSetup(ConnectOptions options) {
     this.options = options;
-    this.credentials = credentials;
-  }
-
-  /** Returns a setup with these options, and the defaults of all others. */
-  public static RemoteSetup of(ConnectOptions options) {
-    return new RemoteSetup(Objects.requireNonNull(options, "options"), null);
-  }
-
-  /** Returns those options that the record has. */
-  public ConnectOptions options() {
-    return options;
   }
 
   /** Sets the time that a call may take. The default is 7 seconds. */
   public RemoteSetup withRequestTimeout(Duration timeout) {
-    return new RemoteSetup(options.withRequestTimeout(timeout), credentials);
+    return new RemoteSetup(options.withRequestTimeout(timeout));
   }
 
   /**
-   * Lets the endpoints {@linkplain ConnectOptions#followingMembers follow} the cluster's members.
+   * Lets the endpoints follow the cluster's members. The client then reads the list of members
+   * every two seconds. It adds the client URLs that they advertise, and drops those of removed
+   * members. {@link Metastore#endpoints()} returns the present endpoints.
+   *
+   * <p>An advertised URL is used only if it has the scheme of the given endpoints, and once it has
+   * answered with the id of their cluster. A given endpoint that no member advertises, such as a
+   * load balancer, stays in use while no member can be reached.
+   *
+   * <p>If the given endpoints lead to replicas, the client follows only the replicas. If they lead
+   * to voters, it follows no replica. If they lead to both kinds, it follows all members.
    */
   public RemoteSetup followingMembers() {
-    return new RemoteSetup(options.followingMembers(), credentials);
+    return new RemoteSetup(options.followingMembers());
   }
 
   /**
@@ -55,19 +48,12 @@ public final class RemoteSetup {
    * certificate, and trusts the JDK's CAs.
    */
   public RemoteSetup withTls(TlsSource source) {
-    Objects.requireNonNull(source, "tls");
-    ConnectOptions.Tls tls =
-        source instanceof TlsSource.Pem pem && pem.hasKey() && pem.password().isEmpty()
-            ? new ConnectOptions.Tls(
-                pem.authorities(),
-                Optional.of(new ConnectOptions.Identity(pem.certificate(), pem.key())))
-            : new ConnectOptions.Tls(Optional.empty(), Optional.empty(), Optional.of(source));
-    return new RemoteSetup(options.with(tls), credentials);
+    return new RemoteSetup(options.withTls(Objects.requireNonNull(source, "tls")));
   }
 
   /** Sets the user to log in as, whenever authentication is on. */
   public RemoteSetup asUser(String name, String password) {
-    return new RemoteSetup(options.asUser(name, password), credentials);
+    return new RemoteSetup(options.asUser(name, password));
   }
 
   /**
@@ -82,12 +68,7 @@ public final class RemoteSetup {
    * @throws IllegalArgumentException if {@link #asUser} is used too
    */
   public RemoteSetup withCredentials(Supplier<ConnectOptions.User> supplier) {
-    return new RemoteSetup(options, Objects.requireNonNull(supplier, "supplier"));
-  }
-
-  /** Returns the supplier of {@link #withCredentials}; empty by default. */
-  public Optional<Supplier<ConnectOptions.User>> credentials() {
-    return Optional.ofNullable(credentials);
+    return new RemoteSetup(options.withCredentials(Objects.requireNonNull(supplier, "supplier")));
   }
 
   /**
@@ -97,6 +78,15 @@ public final class RemoteSetup {
    */
   @CanIgnoreReturnValue
   public Metastore connect() {
-    return Providers.connect(this);
+    return Providers.connect(options);
+  }
+
+  /**
+   * Returns the values, for MetaStore's own modules.
+   *
+   * @hidden
+   */
+  public ConnectOptions options() {
+    return options;
   }
 }

@@ -194,7 +194,8 @@ public sealed interface TlsSource {
       requireNonNull(authorities, "authorities");
     }
 
-    boolean hasKey() {
+    /** Returns false for a client without a certificate. */
+    public boolean hasKey() {
       return !certificate.toString().isEmpty() || !key.toString().isEmpty();
     }
 

@@ -35,8 +35,8 @@ final class AutoClusterTest {
     assertThrows(IllegalArgumentException.class, () -> PLAIN.withVoters(4));
     assertThrows(IllegalArgumentException.class, () -> PLAIN.withFounders(0));
     assertThrows(IllegalArgumentException.class, () -> PLAIN.withRecoveryCode("true"));
-    var listed = OpenOptions.Member.of("a", Map.of("a", URI.create("http://127.0.0.1:1")), "t");
-    EmbeddedSetup setup = EmbeddedSetup.of(OpenOptions.inMemory().asMember(listed));
+    EmbeddedSetup setup =
+        Metastore.inMemory().asMember("a", Map.of("a", URI.create("http://127.0.0.1:1")), "t");
     assertThrows(IllegalArgumentException.class, () -> setup.inCluster(PLAIN));
   }
 }

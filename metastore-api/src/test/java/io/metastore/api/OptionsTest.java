@@ -26,52 +26,53 @@ final class OptionsTest {
   @Test
   void timesArePositive() {
     for (Duration time : NOT_POSITIVE) {
-      assertRefused("requestTimeout", () -> OpenOptions.inMemory().withRequestTimeout(time));
+      assertRefused("requestTimeout", () -> Metastore.inMemory().withRequestTimeout(time));
       assertRefused(
-          "requestTimeout", () -> ConnectOptions.to("http://127.0.0.1:1").withRequestTimeout(time));
-      OpenOptions.Member alone = OpenOptions.Member.alone();
+          "requestTimeout", () -> Metastore.remote("http://127.0.0.1:1").withRequestTimeout(time));
+
       assertRefused(
           "heartbeatInterval",
-          () -> alone.withElections(time, alone.elections().electionTimeout()));
+          () -> Metastore.inMemory().withElections(time, Duration.ofSeconds(1)));
     }
   }
 
   @Test
   void memoryBudgetIsWithinItsRangeAndSurvivesOtherChanges() {
-    OpenOptions options = OpenOptions.inMemory();
+    EmbeddedSetup setup = Metastore.inMemory();
+    OpenOptions options = setup.options();
     assertEquals(MemoryBudget.ofHeap().bytes(), options.memoryBytes());
     for (long bytes : new long[] {-1, 0, (16 << 20) - 1}) {
-      assertRefused("at least 16777216 (16 MiB), is " + bytes, () -> options.withMemory(bytes));
+      assertRefused("at least 16777216 (16 MiB), is " + bytes, () -> setup.withMemory(bytes));
     }
-    assertRefused("raise -Xmx", () -> options.withMemory(options.memoryBytes() + 1));
+    assertRefused("raise -Xmx", () -> setup.withMemory(options.memoryBytes() + 1));
     OpenOptions changed =
-        options
+        setup
             .withMemory(16 << 20)
             .withDirectory(Path.of("d"))
             .withStorage("other")
-            .asMember(OpenOptions.Member.alone())
             .servingClients(new InetSocketAddress(0))
             .withRequestTimeout(Duration.ofSeconds(1))
-            .withQuota(1);
+            .withQuota(1)
+            .options();
     assertEquals(16 << 20, changed.memoryBytes());
   }
 
   @Test
   void keyLimitIsOffByDefaultAndSurvivesOtherChanges() {
-    assertEquals(0, OpenOptions.inMemory().keyBytesMax());
-    assertEquals(9, OpenOptions.inMemory().withKeyLimit(9).withQuota(1).keyBytesMax());
-    assertRefused("keyBytesMax cannot be negative", () -> OpenOptions.inMemory().withKeyLimit(-1));
+    assertEquals(0, Metastore.inMemory().options().keyBytesMax());
+    assertEquals(9, Metastore.inMemory().withKeyLimit(9).withQuota(1).options().keyBytesMax());
+    assertRefused("keyBytesMax cannot be negative", () -> Metastore.inMemory().withKeyLimit(-1));
   }
 
   @Test
   @SuppressWarnings("NullAway") // The test passes null on purpose.
   void nullIsRefusedByName() {
-    assertMissing("requestTimeout", () -> OpenOptions.inMemory().withRequestTimeout(null));
-    assertMissing("storage", () -> OpenOptions.inMemory().withStorage(null));
-    assertMissing("member", () -> OpenOptions.inMemory().asMember(null));
+    assertMissing("requestTimeout", () -> Metastore.inMemory().withRequestTimeout(null));
+    assertMissing("storage", () -> Metastore.inMemory().withStorage(null));
+    assertMissing("bootstrap", () -> Metastore.inMemory().withBootstrap(null));
     assertMissing(
-        "requestTimeout", () -> ConnectOptions.to("http://127.0.0.1:1").withRequestTimeout(null));
-    assertMissing("name", () -> ConnectOptions.to("http://127.0.0.1:1").asUser(null, ""));
+        "requestTimeout", () -> Metastore.remote("http://127.0.0.1:1").withRequestTimeout(null));
+    assertMissing("name", () -> Metastore.remote("http://127.0.0.1:1").asUser(null, ""));
   }
 
   private static void assertMissing(String name, Executable call) {
@@ -80,15 +81,13 @@ final class OptionsTest {
 
   @Test
   void historyIsKeptByTimeOrByRevisions() {
-    OpenOptions options = OpenOptions.inMemory().withQuota(7).keepingHistory(Duration.ofHours(1));
+    EmbeddedSetup byTime = Metastore.inMemory().keepingHistory(Duration.ofHours(2));
+    OpenOptions byRevisions = byTime.keepingRevisions(9).options();
+    assertEquals(Duration.ZERO, byRevisions.history());
+    assertEquals(9, byRevisions.revisions());
     assertEquals(
-        new OpenOptions.Maintenance(Duration.ZERO, 9, 7, false),
-        options.keepingRevisions(9).maintenance());
-    assertRefused("negative", () -> options.keepingRevisions(-1));
-    assertRefused(
-        "both",
-        () ->
-            options.withMaintenance(new OpenOptions.Maintenance(Duration.ofHours(1), 9, 7, false)));
+        0, byTime.keepingRevisions(9).keepingHistory(Duration.ofHours(1)).options().revisions());
+    assertRefused("negative", () -> byTime.keepingRevisions(-1));
   }
 
   @Test
@@ -96,6 +95,7 @@ final class OptionsTest {
     assertRefused(
         "b",
         () ->
-            OpenOptions.Member.of("b", Map.of("a", URI.create("http://127.0.0.1:2380")), "token"));
+            Metastore.inMemory()
+                .asMember("b", Map.of("a", URI.create("http://127.0.0.1:2380")), "token"));
   }
 }

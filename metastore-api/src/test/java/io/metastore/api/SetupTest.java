@@ -5,22 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.backup.BackupPlan;
-import io.metastore.api.error.ErrorCode;
-import io.metastore.api.error.RefusedException;
 import io.metastore.api.host.CheckReturnValue;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.RecordComponent;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -38,7 +35,6 @@ final class SetupTest {
   private static final Path KEY = Path.of("key");
   private static final Path CA = Path.of("ca");
   private static final TlsSource FILES = TlsSource.ofPem(CRT, KEY, CA);
-  private static final TlsSource ENCRYPTED = TlsSource.ofPem(CRT, KEY, new char[] {'x'}, CA);
   private static final EmbeddedSetup PLAIN = Metastore.inMemory();
   private static final RemoteSetup REMOTE = Metastore.remote(OWN.toString());
 
@@ -56,6 +52,8 @@ final class SetupTest {
           setup -> setup.withRequestTimeout(TIME),
           setup -> setup.withMemory(16 << 20),
           setup -> setup.withKeyLimit(5),
+          setup -> setup.withRequestLimit(5000),
+          setup -> setup.withTxnLimit(5),
           setup -> setup.keepingRevisions(6),
           setup -> setup.withQuota(7),
           setup -> setup.withQuotaAutoDisarm(true),
@@ -70,72 +68,50 @@ final class SetupTest {
     return setup;
   }
 
-  /** Requires two values for each component of a record, and of the records declared in it. */
-  private static void assertAllVary(List<?> records) throws ReflectiveOperationException {
-    Class<?> type = records.getFirst().getClass();
-    for (RecordComponent component : type.getRecordComponents()) {
-      Set<Object> values = new HashSet<>();
-      for (Object each : records) {
-        values.add(component.getAccessor().invoke(each));
-      }
-      assertTrue(values.size() > 1, "no call sets " + component.getAccessor());
-      List<?> inner =
-          values.stream()
-              .<Object>flatMap(
-                  value -> value instanceof Optional<?> some ? some.stream() : Stream.of(value))
-              .filter(value -> value.getClass().isNestmateOf(type))
-              .toList();
-      if (!inner.isEmpty()) {
-        assertAllVary(inner);
+  /** Returns what each public method of the options returns. */
+  private static Map<String, Object> values(EmbeddedSetup setup)
+      throws ReflectiveOperationException {
+    Map<String, Object> values = new TreeMap<>();
+    for (Method method : OpenOptions.class.getDeclaredMethods()) {
+      if (Modifier.isPublic(method.getModifiers())) {
+        values.put(method.getName(), method.invoke(setup.options()));
       }
     }
+    return values;
   }
 
   @Test
-  void everyOptionOfTheRecordsIsReachable() throws ReflectiveOperationException {
-    assertAllVary(List.of(PLAIN.withTls(ENCRYPTED).options(), after(CALLS).options()));
-    assertAllVary(
-        List.of(
-            REMOTE.withTls(ENCRYPTED).followingMembers().withRequestTimeout(TIME).options(),
-            REMOTE.withTls(FILES).asUser("a", "b").options(),
-            Metastore.remote(OTHER.toString())
-                .withTls(TlsSource.ofPem(KEY, CRT))
-                .asUser("c", "d")
-                .options()));
+  void eachCallChangesOnlyItsCopy() throws ReflectiveOperationException {
+    Map<String, Object> before = values(PLAIN);
+    Map<String, Object> changed = values(after(CALLS));
+    assertEquals(before, values(PLAIN));
+    changed.entrySet().removeIf(value -> !value.getValue().equals(before.get(value.getKey())));
+    // No call of this list can set the cluster, which excludes a named member.
+    assertEquals(Set.of("cluster"), changed.keySet());
   }
 
   @Test
-  void orderOfTheCallsDoesNotMatter() {
+  void orderOfTheCallsDoesNotMatter() throws ReflectiveOperationException {
     for (EmbeddedSetup setup : List.of(after(CALLS), after(CALLS.reversed()))) {
-      assertEquals(after(CALLS).options(), setup.options());
-      assertEquals(LISTEN, setup.options().member().peerListen());
-      assertEquals(List.of(BackupPlan.archive(TARGET)), setup.backups());
-      assertEquals(Optional.of(TIME), setup.finalizeUpgradesAfter());
+      assertEquals(values(after(CALLS)), values(setup));
+      assertEquals(LISTEN, setup.options().peerListen());
+      assertEquals(List.of(BackupPlan.archive(TARGET)), setup.options().backups());
+      assertEquals(Optional.of(TIME), setup.options().finalizeAfter());
     }
     for (EmbeddedSetup setup :
         List.of(
             PLAIN.withPeerListen(LISTEN).inCluster("t", "127.0.0.1:1"),
             PLAIN.inCluster("t", "127.0.0.1:1").withPeerListen(LISTEN))) {
-      assertEquals(Optional.of(LISTEN), setup.cluster().flatMap(AutoCluster::peerListen));
+      assertEquals(Optional.of(LISTEN), setup.options().cluster().flatMap(AutoCluster::peerListen));
     }
   }
 
   @Test
-  void onlyTheBuilderLimitsTheHistoryByDefault() {
-    Path data = Path.of("data");
-    OpenOptions record = EmbeddedSetup.of(OpenOptions.at(data)).options();
-    assertEquals(OpenOptions.Maintenance.none(), record.maintenance());
-    assertEquals(record.keepingHistory(Duration.ofHours(1)), Metastore.embedded(data).options());
-    assertEquals(record, Metastore.embedded(data).keepingAllHistory().options());
-  }
-
-  @Test
-  void sourceNamesEachCombinationOfAClientsFiles() {
-    ConnectOptions plain = REMOTE.options();
-    RemoteSetup both = REMOTE.withTls(FILES);
-    assertEquals(plain.trusting(CA).identifiedBy(CRT, KEY), both.options());
-    assertEquals(plain.trusting(CA), both.withTls(TlsSource.trustingPem(CA)).options());
-    assertEquals(plain.identifiedBy(CRT, KEY), both.withTls(TlsSource.ofPem(CRT, KEY)).options());
+  void historyIsLimitedByDefault() {
+    EmbeddedSetup plain = Metastore.embedded(Path.of("data"));
+    assertEquals(Duration.ofHours(1), plain.options().history());
+    assertEquals(Duration.ZERO, plain.keepingAllHistory().options().history());
+    assertEquals(0, plain.keepingAllHistory().options().revisions());
   }
 
   @Test
@@ -159,23 +135,6 @@ final class SetupTest {
   }
 
   @Test
-  void anotherProviderRefusesWhatTheRecordLacks() {
-    EmbeddedProvider provider =
-        options -> {
-          throw new AssertionError("an option was ignored");
-        };
-    for (EmbeddedSetup setup :
-        List.of(
-            PLAIN.backingUpTo(TARGET),
-            PLAIN.finalizingUpgradesAfter(TIME),
-            PLAIN.inCluster("t", "127.0.0.1:1"))) {
-      assertEquals(
-          ErrorCode.NOT_CAPABLE,
-          assertThrows(RefusedException.class, () -> provider.openWith(setup)).code());
-    }
-  }
-
-  @Test
   void mistypedUrlOfATargetIsNoDirectory() {
     assertEquals(TARGET, BackupPlan.parseTarget(" file:backups "));
     for (String text :
@@ -190,7 +149,6 @@ final class SetupTest {
         List.of(
             EmbeddedSetup.class,
             RemoteSetup.class,
-            OpenOptions.class,
             ConnectOptions.class,
             AutoCluster.class,
             BackupPlan.class,

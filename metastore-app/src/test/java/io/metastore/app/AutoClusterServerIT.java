@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.ClusterMember;
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
 import io.metastore.core.tls.TrialCertificates;
 import io.metastore.testkit.Await;
@@ -81,7 +80,7 @@ final class AutoClusterServerIT {
     String url = "http://127.0.0.1:" + fourth.clientPort();
     try (HttpClient http = HttpClient.newHttpClient();
         Metastore store =
-            Metastore.connect(ConnectOptions.to(url).withRequestTimeout(Duration.ofMinutes(1)))) {
+            Metastore.remote(url).withRequestTimeout(Duration.ofMinutes(1)).connect()) {
       HttpRequest probe = HttpRequest.newBuilder(URI.create(url + "/readyz")).build();
       Await.until(
           "ready",

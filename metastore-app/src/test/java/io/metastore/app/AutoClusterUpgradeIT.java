@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.ClusterMember;
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.KeyValue;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
@@ -142,7 +141,7 @@ final class AutoClusterUpgradeIT {
       all.add("--initial-advertise-peer-urls=" + peerUrl);
       server =
           ServerProcess.launchRelease(release, disk, FreePorts.next(), all.toArray(String[]::new));
-      client = Metastore.connect(ConnectOptions.to("http://" + server.endpoint()));
+      client = Metastore.remote("http://" + server.endpoint()).connect();
       writer = TestThread.start(this::write);
     }
 

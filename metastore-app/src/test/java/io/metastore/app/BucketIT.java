@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.bucket.S3Server;
@@ -273,7 +272,7 @@ final class BucketIT {
 
   private static <T> T call(ServerProcess server, Function<Metastore, T> call) throws Exception {
     server.awaitLine("ready to serve client requests");
-    try (Metastore store = Metastore.connect(ConnectOptions.to("http://" + server.endpoint()))) {
+    try (Metastore store = Metastore.remote("http://" + server.endpoint()).connect()) {
       return Await.answer("a request", () -> call.apply(store));
     }
   }

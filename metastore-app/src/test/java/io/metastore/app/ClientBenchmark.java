@@ -61,7 +61,7 @@ final class ClientBenchmark {
   /** Runs the benchmark; the arguments are the URL, and perhaps a pattern for the rows. */
   public static void main(String[] arguments) {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-        Metastore ours = Metastore.connect(arguments[0]);
+        Metastore ours = Metastore.remote(arguments[0]).connect();
         Client jetcd = Client.builder().endpoints(arguments[0]).build();
         Client writer = Client.builder().endpoints(arguments[0]).build()) {
       ours.put(KEY, VALUE);

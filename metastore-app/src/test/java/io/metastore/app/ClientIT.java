@@ -47,7 +47,10 @@ final class ClientIT {
   void start(@TempDir Path shared) throws Exception {
     folder = shared;
     node = OurNode.start(folder, "memory");
-    store = Metastore.connect("http://127.0.0.1:" + node.port()).withTimeout(Duration.ofMinutes(2));
+    store =
+        Metastore.remote("http://127.0.0.1:" + node.port())
+            .connect()
+            .withTimeout(Duration.ofMinutes(2));
   }
 
   @AfterAll

@@ -57,7 +57,7 @@ final class InitialRootTest {
   }
 
   private static Metastore anonymous(OurNode node) {
-    return Metastore.connect("http://" + node.endpoint()).withTimeout(PATIENT);
+    return Metastore.remote("http://" + node.endpoint()).connect().withTimeout(PATIENT);
   }
 
   private static Metastore root(OurNode node) {

@@ -3,7 +3,6 @@ package io.metastore.app;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
 import io.metastore.testkit.network.FreePorts;
 import java.net.URI;
@@ -44,9 +43,9 @@ final class JoinTurnIT {
   void itExitsWithACodeThatThePackagedUnitRestarts(@TempDir Path folder) throws Exception {
     try (ServerProcess first = ServerProcess.start(folder, AUTO);
         Metastore store =
-            Metastore.connect(
-                ConnectOptions.to("http://127.0.0.1:" + first.clientPort())
-                    .withRequestTimeout(Duration.ofMinutes(1)))) {
+            Metastore.remote("http://127.0.0.1:" + first.clientPort())
+                .withRequestTimeout(Duration.ofMinutes(1))
+                .connect()) {
       var unused = store.admin().addLearner(List.of(URI.create(freeUrl())));
       String own = freeUrl();
 

@@ -39,7 +39,7 @@ final class ReconnectsIT {
   void start(@TempDir Path folder) throws Exception {
     Etcdctl.assumeInstalled();
     node = OurNode.startReady(folder, "memory", Map.of("client-connection-age-max", "200ms"));
-    store = Metastore.connect("http://" + node.endpoint()).withTimeout(DEADLINE);
+    store = Metastore.remote("http://" + node.endpoint()).connect().withTimeout(DEADLINE);
   }
 
   @AfterEach

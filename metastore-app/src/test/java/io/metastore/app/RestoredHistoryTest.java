@@ -4,12 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.api.Administration;
 import io.metastore.api.Bytes;
 import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.Put;
 import io.metastore.api.Range;
 import io.metastore.api.RevisionOrigin;
@@ -48,13 +46,13 @@ class RestoredHistoryTest {
     // One store is saved before its first write, so two gaps touch.
     int[] writes = {3, 2, 0, 2, 1};
     for (int life = 0; life < writes.length; life++) {
-      OpenOptions options = OpenOptions.at(temp.resolve("store" + life)).withStorage(engine);
+      EmbeddedSetup options = Metastore.embedded(temp.resolve("store" + life)).withStorage(engine);
       if (life > 0) {
-        Administration.restoreSnapshot(temp.resolve("backup" + (life - 1)), options);
+        options.restoreSnapshot(temp.resolve("backup" + (life - 1)));
       }
       int port = FreePorts.next();
       var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-      try (Metastore store = EmbeddedSetup.of(options).servingClients(address).open()) {
+      try (Metastore store = options.servingClients(address).open()) {
         for (int i = 0; i < writes[life]; i++) {
           kept.add(put(store));
         }

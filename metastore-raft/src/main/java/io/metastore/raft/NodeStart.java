@@ -140,7 +140,7 @@ record NodeStart(
 
   /** Returns true if nobody has chosen the limit of the history. */
   boolean defaultHistory() {
-    return program != null && program.hasDefaultHistory();
+    return program != null && program.options().defaultHistory();
   }
 
   /** Returns the backups that must show a new cluster before this member founds one. */

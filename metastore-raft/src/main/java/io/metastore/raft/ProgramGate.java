@@ -44,7 +44,8 @@ public final class ProgramGate {
   /** Does what {@link Node#startWith} does, with the further settings of a program. */
   public static Node start(NodeOptions options, EmbeddedSetup setup)
       throws StartException, InterruptedException {
-    return NodeStart.run(options, setup.cluster().orElse(null), setup.backups(), setup);
+    return NodeStart.run(
+        options, setup.options().cluster().orElse(null), setup.options().backups(), setup);
   }
 
   /**

@@ -8,8 +8,8 @@ import static io.metastore.raft.Nodes.startReady;
 import static io.metastore.raft.Nodes.withoutPeers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.file.FileTrees;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.embedded.NodeProvider;
@@ -143,7 +143,7 @@ final class DamagedDataTest {
   /** Only an embedded store has a token. It needs the token until its first start. */
   @Test
   void theTokenIsNotNeededAnyMore() throws Exception {
-    OpenOptions options = OpenOptions.at(copy()).withStorage("memory");
+    EmbeddedSetup options = Metastore.embedded(copy()).withStorage("memory");
     try (Metastore store = new NodeProvider().open(options)) {
       store.put("k", "v");
     }

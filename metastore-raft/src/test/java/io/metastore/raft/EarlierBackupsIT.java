@@ -93,7 +93,8 @@ final class EarlierBackupsIT {
     try (EmbeddedMembers members = new EmbeddedMembers(temp, "http")) {
       Metastore a = members.open(members.founder("a", "a", "b"));
       EmbeddedSetup second =
-          EmbeddedSetup.of(members.options(members.founder("b", "a", "b")))
+          members
+              .options(members.founder("b", "a", "b"))
               .backingUp(BackupPlan.snapshots(backups.toUri()));
       try (Metastore b = second.open()) {
         Metastore impatient = a.withTimeout(TestCluster.ELECTION.multipliedBy(5));
@@ -115,7 +116,8 @@ final class EarlierBackupsIT {
   void theOnlyFounderOfAClusterThatHasGrownReturnsToItButFoundsNoOther() throws Exception {
     try (EmbeddedMembers members = new EmbeddedMembers(temp, "http")) {
       EmbeddedSetup founder =
-          EmbeddedSetup.of(members.options(members.founder("a", "a")))
+          members
+              .options(members.founder("a", "a"))
               .backingUp(BackupPlan.snapshots(backups.toUri()));
       try (Metastore a = founder.open()) {
         members.open(members.joiner("b", members.url("a")));

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.api.Administration;
 import io.metastore.api.Metastore;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnavailableException;
@@ -61,7 +60,7 @@ class EmbeddedFoundingIT {
       Metastore c = members.open(members.ofThree("c"));
       long founder = c.status().member().id();
       for (String name : List.of("a", "b")) {
-        Administration.restoreSnapshot(backup, members.options(members.ofThree(name)));
+        members.options(members.ofThree(name)).restoreSnapshot(backup);
         members.open(members.ofThree(name));
       }
 

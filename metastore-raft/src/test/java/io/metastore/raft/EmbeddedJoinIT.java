@@ -1,7 +1,7 @@
 package io.metastore.raft;
 
 import static io.metastore.raft.EmbeddedMembers.TOKEN;
-import static io.metastore.raft.EmbeddedMembers.assertRefused;
+import static io.metastore.raft.EmbeddedMembers.assertOpenRefused;
 import static io.metastore.raft.EmbeddedMembers.awaitVoters;
 import static io.metastore.raft.EmbeddedMembers.awaitWritten;
 import static io.metastore.raft.EmbeddedMembers.write;
@@ -10,9 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.metastore.api.AccessControl;
 import io.metastore.api.Bootstrap;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions.Member;
-import io.metastore.api.OpenOptions.Tls;
+import io.metastore.api.TlsSource;
 import io.metastore.core.message.Enrolment;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
@@ -33,6 +33,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -46,17 +47,8 @@ class EmbeddedJoinIT {
     return new InetSocketAddress(url.getHost(), url.getPort());
   }
 
-  private static Member listeningAt(URI elsewhere, Member member) {
-    return new Member(
-        member.name(),
-        member.peerUrl(),
-        socket(elsewhere),
-        member.initialCluster(),
-        member.clusterToken(),
-        member.elections(),
-        member.tls(),
-        member.peerTransport(),
-        member.bootstrap());
+  private static EmbeddedSetup listeningAt(URI elsewhere, EmbeddedSetup member) {
+    return member.withPeerListen(socket(elsewhere));
   }
 
   private static void enableAuthentication(Metastore store) {
@@ -66,10 +58,11 @@ class EmbeddedJoinIT {
     access.enable();
   }
 
-  private Tls certificates(String folder) throws IOException {
+  private TlsSource.Pem certificates(String folder) throws IOException {
     TrialCertificates made =
         TrialCertificates.create(Files.createDirectory(temp.resolve(folder)), "client");
-    return new Tls(made.member().certificate(), made.member().key(), made.authority());
+    return new TlsSource.Pem(
+        made.member().certificate(), made.member().key(), "", Optional.of(made.authority()));
   }
 
   @Test
@@ -77,9 +70,9 @@ class EmbeddedJoinIT {
     try (EmbeddedMembers members = new EmbeddedMembers(temp, "http")) {
       Metastore a = members.open(members.founder("a", "a"));
       write(a);
-      Member lost = members.joiner("lost", members.url("a"));
+      EmbeddedSetup lost = members.joiner("lost", members.url("a"));
       members.assertRefused("cannot reach this member", listeningAt(members.url("other"), lost));
-      assertRefused(
+      assertOpenRefused(
           "is a file", members.options(lost).withDirectory(Files.createFile(temp.resolve("file"))));
       members.assertRefused("its own peer URL", members.joiner("lost", members.url("lost")));
       assertEquals(1, a.admin().members().size());
@@ -93,8 +86,9 @@ class EmbeddedJoinIT {
       }
       awaitVoters(a, 3);
 
-      Member second = listeningAt(members.url("other"), members.joiner("b", members.url("a")));
-      assertRefused(
+      EmbeddedSetup second =
+          listeningAt(members.url("other"), members.joiner("b", members.url("a")));
+      assertOpenRefused(
           "a member already runs", members.options(second).withDirectory(temp.resolve("second")));
       TestCluster.until(
           "a refusal by the cluster",
@@ -103,12 +97,12 @@ class EmbeddedJoinIT {
   }
 
   /** Asks for a place like a node that cannot reach its own peer URL. */
-  private static PeerResponse enrol(URI at, Member member) {
+  private static PeerResponse enrol(URI at, EmbeddedSetup member) {
     Enrolment.Builder node =
         Enrolment.newBuilder()
-            .setName(member.name())
+            .setName(member.options().name())
             .setToken(TOKEN)
-            .addPeerUrls(member.peerUrl().toString());
+            .addPeerUrls(member.options().peerUrl().toString());
     try (SerialConnection connection =
         new SerialConnection(
             PeerAddress.anyMemberAt(at.getAuthority()),
@@ -132,25 +126,27 @@ class EmbeddedJoinIT {
     try (EmbeddedMembers members = new EmbeddedMembers(temp, "http")) {
       Metastore a = members.open(members.founder("a", "a"));
       enableAuthentication(a);
-      Member b = members.joiner("b", members.url("a"));
+      EmbeddedSetup b = members.joiner("b", members.url("a"));
       members.assertRefused("need a credential", b);
 
-      var unused = a.admin().addLearner(List.of(b.peerUrl()));
+      var unused = a.admin().addLearner(List.of(b.options().peerUrl()));
       awaitVoters(members.open(b), 2);
     }
   }
 
   @Test
   void withTlsATrustedCertificateAddsAMemberAlsoWithAuthentication() throws Exception {
-    Tls trusted = certificates("trusted");
-    Tls foreign = certificates("foreign");
+    TlsSource.Pem trusted = certificates("trusted");
+    TlsSource.Pem foreign = certificates("foreign");
     try (EmbeddedMembers members = new EmbeddedMembers(temp, "https")) {
       Metastore a = members.open(members.founder("a", "a").withTls(trusted));
       enableAuthentication(a);
-      Member b = members.joiner("b", members.url("a"));
+      EmbeddedSetup b = members.joiner("b", members.url("a"));
       members.assertRefused(
           "cannot join",
-          b.withTls(new Tls(foreign.certificate(), foreign.key(), trusted.authorities())));
+          b.withTls(
+              TlsSource.ofPem(
+                  foreign.certificate(), foreign.key(), trusted.authorities().orElseThrow())));
       assertEquals(1, a.admin().members().size());
 
       awaitVoters(members.open(b.withTls(trusted)), 2);
@@ -162,10 +158,10 @@ class EmbeddedJoinIT {
     try (TestCluster servers = TestCluster.start(temp, "memory", 1);
         EmbeddedMembers members = new EmbeddedMembers(temp, "http")) {
       servers.awaitPublished();
-      Member b = members.joiner("b", servers.peerUrl("n1"));
+      EmbeddedSetup b = members.joiner("b", servers.peerUrl("n1"));
       members.assertRefused("it is a server", b);
 
-      var unused = ClusterMembersIT.add(servers.node("n1"), b.peerUrl(), true);
+      var unused = ClusterMembersIT.add(servers.node("n1"), b.options().peerUrl(), true);
       awaitVoters(members.open(b), 2);
     }
   }

@@ -4,9 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Bootstrap;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
-import io.metastore.api.OpenOptions.Member;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.file.FileTrees;
@@ -40,40 +39,41 @@ final class EmbeddedMembers implements AutoCloseable {
         name, unused -> URI.create(scheme + "://127.0.0.1:" + FreePorts.next()));
   }
 
-  Member founder(String name, String... listed) {
-    return Member.of(
-        name, Arrays.stream(listed).collect(Collectors.toMap(each -> each, this::url)), TOKEN);
+  EmbeddedSetup founder(String name, String... listed) {
+    return Metastore.inMemory()
+        .asMember(
+            name, Arrays.stream(listed).collect(Collectors.toMap(each -> each, this::url)), TOKEN);
   }
 
   /** Returns a member that founds or joins the cluster of a, b and c. */
-  Member ofThree(String name) {
+  EmbeddedSetup ofThree(String name) {
     return founder(name, "a", "b", "c").withBootstrap(new Bootstrap.FoundOrJoin());
   }
 
-  Member joiner(String name, URI member) {
-    return Member.joining(name, url(name), TOKEN, member);
+  EmbeddedSetup joiner(String name, URI member) {
+    return Metastore.inMemory().asMember(name, url(name), TOKEN).joining(member);
   }
 
-  OpenOptions options(Member member) {
-    return OpenOptions.inMemory()
-        .withDirectory(folder.resolve(member.name()))
-        .asMember(member.withElections(TestCluster.HEARTBEAT, TestCluster.ELECTION))
+  EmbeddedSetup options(EmbeddedSetup member) {
+    return member
+        .withElections(TestCluster.HEARTBEAT, TestCluster.ELECTION)
+        .withDirectory(folder.resolve(member.options().name()))
         .withRequestTimeout(Nodes.TIMEOUT);
   }
 
-  Metastore open(Member member) {
+  Metastore open(EmbeddedSetup member) {
     Metastore store = new NodeProvider().open(options(member));
-    stores.put(member.name(), store);
+    stores.put(member.options().name(), store);
     return store;
   }
 
-  void assertRefused(String reason, Member member) {
-    assertRefused(reason, options(member));
+  void assertRefused(String reason, EmbeddedSetup member) {
+    assertOpenRefused(reason, options(member));
   }
 
-  static void assertRefused(String reason, OpenOptions options) {
+  static void assertOpenRefused(String reason, EmbeddedSetup setup) {
     RefusedException refusal =
-        assertThrows(RefusedException.class, () -> new NodeProvider().open(options).close());
+        assertThrows(RefusedException.class, () -> new NodeProvider().open(setup).close());
     assertTrue(refusal.toString().contains(reason), refusal::toString);
   }
 

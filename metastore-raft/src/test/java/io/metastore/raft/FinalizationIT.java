@@ -52,17 +52,17 @@ class FinalizationIT {
   void aCallOrTheSettingFinalizes() throws Exception {
     EmbeddedSetup setup =
         Metastore.embedded(temp).withStorage("memory").withRequestTimeout(Nodes.TIMEOUT);
-    NodeProvider.Member first = NodeProvider.openMemberWith(setup);
+    NodeProvider.Member first = NodeProvider.openMember(setup);
     Nodes.get(first.node().ready());
     first.store().close();
     makeOld(temp, "memory");
-    try (Metastore store = new NodeProvider().openWith(setup)) {
+    try (Metastore store = new NodeProvider().open(setup)) {
       assertEquals(OLD.number(), store.admin().clusterVersion());
       assertEquals(NEWEST, store.admin().finalizeUpgrade());
     }
     makeOld(temp, "memory");
     try (Metastore store =
-        new NodeProvider().openWith(setup.finalizingUpgradesAfter(Duration.ofMillis(1)))) {
+        new NodeProvider().open(setup.finalizingUpgradesAfter(Duration.ofMillis(1)))) {
       Await.until("the finalization", () -> store.admin().clusterVersion() == NEWEST);
     }
   }

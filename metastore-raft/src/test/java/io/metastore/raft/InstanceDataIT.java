@@ -5,10 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.api.Administration;
 import io.metastore.api.AutoCluster;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.file.FileTrees;
@@ -134,7 +132,7 @@ final class InstanceDataIT {
     Path directory = temp.resolve("c");
     SealedFile.writeText(directory.resolve("recovery-order"), MemberIds.hex(id));
     SetAside.move(directory, id);
-    Administration.restoreSnapshot(temp.resolve("snapshot"), OpenOptions.at(directory));
+    Metastore.embedded(directory).restoreSnapshot(temp.resolve("snapshot"));
     write("a", "paid");
     all.crash(List.of("a"));
 
@@ -233,7 +231,7 @@ final class InstanceDataIT {
 
   @Test
   void twoSingleStoresThatStartTogetherDoNotBothServe() {
-    Stream.of("a", "b").forEach(name -> Metastore.open(OpenOptions.at(temp.resolve(name))).close());
+    Stream.of("a", "b").forEach(name -> Metastore.embedded(temp.resolve(name)).open().close());
 
     List<Future<Metastore>> both = List.of(begin("a", all.settings), begin("b", all.settings));
 

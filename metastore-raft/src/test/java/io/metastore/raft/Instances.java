@@ -4,7 +4,6 @@ import io.metastore.api.AutoCluster;
 import io.metastore.api.ClusterMember;
 import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.raft.embedded.NodeProvider;
 import io.metastore.raft.options.StartException;
 import io.metastore.testkit.Await;
@@ -44,22 +43,19 @@ final class Instances implements AutoCloseable {
   }
 
   Metastore open(String name, AutoCluster own) {
-    running.put(
-        name,
-        NodeProvider.openMemberWith(
-            adjustment.apply(EmbeddedSetup.of(options(name)).inCluster(own))));
+    running.put(name, NodeProvider.openMember(adjustment.apply(options(name).inCluster(own))));
     return store(name);
   }
 
   /** Opens a member with a fixed list. */
   void openListed(String name, Map<String, URI> list) {
-    OpenOptions.Member member = OpenOptions.Member.of(name, list, settings.token());
+
     running.put(
-        name, NodeProvider.openMemberWith(EmbeddedSetup.of(options(name).asMember(member))));
+        name, NodeProvider.openMember(options(name).asMember(name, list, settings.token())));
   }
 
-  private OpenOptions options(String name) {
-    return OpenOptions.at(folder.resolve(name))
+  private EmbeddedSetup options(String name) {
+    return Metastore.embedded(folder.resolve(name))
         .withMemory(32 << 20)
         .withRequestTimeout(Nodes.TIMEOUT);
   }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.consensus.Backlog;
@@ -56,7 +55,7 @@ final class MemoryBudgetIT {
   }
 
   private static NodeProvider.Member open(long memoryBytes) {
-    return NodeProvider.openMember(OpenOptions.inMemory().withMemory(memoryBytes));
+    return NodeProvider.openMember(Metastore.inMemory().withMemory(memoryBytes));
   }
 
   private static void assertShares(Node node, long budget) {

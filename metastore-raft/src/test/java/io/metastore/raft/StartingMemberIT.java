@@ -7,10 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Bootstrap;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
-import io.metastore.api.OpenOptions.Member;
 import io.metastore.api.PrefixCache;
 import io.metastore.api.Range;
 import io.metastore.api.Watch;
@@ -45,20 +44,23 @@ final class StartingMemberIT {
 
   @TempDir private Path temp;
 
-  private NodeProvider.Member open(Member member, String folder, String engine) {
+  private NodeProvider.Member open(EmbeddedSetup member, String folder, String engine) {
     return NodeProvider.openMember(
-        OpenOptions.at(temp.resolve(folder))
+        member
+            .withElections(TestCluster.HEARTBEAT, TestCluster.ELECTION)
+            .withDirectory(temp.resolve(folder))
             .withStorage(engine)
-            .asMember(member.withElections(TestCluster.HEARTBEAT, TestCluster.ELECTION))
             .withRequestTimeout(Duration.ofSeconds(2)));
   }
 
   private Metastore founder(String engine) {
-    return patient(open(Member.of("f", Map.of("f", founderUrl), "test"), "f", engine));
+    return patient(
+        open(Metastore.inMemory().asMember("f", Map.of("f", founderUrl), "test"), "f", engine));
   }
 
-  private Member joiner(String role) {
-    return Member.of("j", Map.of("j", joinerUrl), "test")
+  private EmbeddedSetup joiner(String role) {
+    return Metastore.inMemory()
+        .asMember("j", Map.of("j", joinerUrl), "test")
         .withBootstrap(
             new Bootstrap.Join(List.of(founderUrl), role.equals("voter"), role.equals("replica")));
   }
@@ -105,7 +107,7 @@ final class StartingMemberIT {
   @Test
   void aMemberThatHearsItsLeaderButCannotReachItSaysSo() throws Exception {
     NodeProvider.Member leader =
-        open(Member.of("f", Map.of("f", founderUrl), "test"), "f", "memory");
+        open(Metastore.inMemory().asMember("f", Map.of("f", founderUrl), "test"), "f", "memory");
     try (Metastore founder = patient(leader);
         Metastore learner = patient(open(joiner("learner"), "j", "memory"))) {
       learner.put("/key", "");
@@ -146,13 +148,14 @@ final class StartingMemberIT {
 
   @Test
   void theFirstFounderWatchesWithoutWaitingForALeader() {
-    Member first =
-        Member.of("f", Map.of("f", founderUrl, "j", joinerUrl), "test")
+    EmbeddedSetup first =
+        Metastore.inMemory()
+            .asMember("f", Map.of("f", founderUrl, "j", joinerUrl), "test")
             .withElections(Duration.ofSeconds(1), Duration.ofSeconds(40));
-    OpenOptions options =
-        OpenOptions.at(temp)
+    EmbeddedSetup options =
+        first
+            .withDirectory(temp)
             .withStorage("memory")
-            .asMember(first)
             .withRequestTimeout(PATIENCE.multipliedBy(2));
     try (Metastore store =
             NodeProvider.openMember(options).store().withTimeout(Duration.ofSeconds(20));

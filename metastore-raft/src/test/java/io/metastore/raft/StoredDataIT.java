@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.Range;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.RestorePoint;
@@ -128,7 +127,7 @@ final class StoredDataIT {
   void anEmbeddedStoreHasItsHistory(Fixture fixture) throws Exception {
     for (String ending : List.of("stopped", "killed")) {
       Path data = fixture.unpack("embedded/" + ending, temp.resolve(ending));
-      try (Metastore store = Metastore.open(OpenOptions.at(data).withStorage(fixture.engine()))) {
+      try (Metastore store = Metastore.embedded(data).withStorage(fixture.engine()).open()) {
         assertEquals("2", store.get("history").orElseThrow().valueText());
         assertEquals("1", store.range(Range.of("history").at(2)).first().orElseThrow().valueText());
         assertEquals(4, store.put("history", "3").revision());

@@ -1,9 +1,9 @@
 package recipes;
 
 import io.metastore.api.Bytes;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Lock;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,12 +21,12 @@ record MetastoreMember(Metastore store) implements Member {
     }
     List<Member> members = new ArrayList<>();
     for (String name : peers.keySet()) {
-      OpenOptions options =
-          OpenOptions.at(folder.resolve(name))
+      EmbeddedSetup options =
+          Metastore.embedded(folder.resolve(name))
               .withStorage("rocksdb")
               .withRequestTimeout(Duration.ofMinutes(1))
-              .asMember(OpenOptions.Member.of(name, peers, "benchmark"));
-      members.add(new MetastoreMember(Metastore.open(options)));
+              .asMember(name, peers, "benchmark");
+      members.add(new MetastoreMember(options.open()));
     }
     return members;
   }

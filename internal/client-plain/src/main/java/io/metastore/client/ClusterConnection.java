@@ -7,7 +7,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettySslContextChannelCredentials;
 import io.metastore.api.ConnectOptions;
-import io.metastore.api.RemoteSetup;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.core.task.Failures;
@@ -56,18 +55,18 @@ final class ClusterConnection implements AutoCloseable {
   private volatile boolean closed;
 
   ClusterConnection(ConnectOptions options) {
-    this(RemoteSetup.of(options), null);
+    this(options, null);
   }
 
   /** Opens a connection, which goes on with the members and the user of a former one. */
-  ClusterConnection(RemoteSetup setup, @Nullable ClusterConnection former) {
-    ConnectOptions options = setup.options();
-    tls = options.endpoints().getFirst().getScheme().equals("https") ? open(options.tls()) : null;
+  ClusterConnection(ConnectOptions options, @Nullable ClusterConnection former) {
+
+    tls = options.endpoints().getFirst().getScheme().equals("https") ? open(options) : null;
     // One thread is enough: it only moves messages, and callers wait on their own threads.
     loop = new ConnectionLoop();
     Duration timeout = options.requestTimeout();
     Optional<UserSource> source =
-        former == null ? UserSource.of(setup) : former.session().map(Session::source);
+        former == null ? UserSource.of(options) : former.session().map(Session::source);
     session = source.map(user -> new Session(this, user, timeout)).orElse(null);
     alternatives = options.endpoints().size() > 1 || options.followsMembers();
     endpoints = new EndpointList(this, options, former == null ? null : former.endpoints);
@@ -103,9 +102,9 @@ final class ClusterConnection implements AutoCloseable {
     return channel;
   }
 
-  private static NewestSslContext open(ConnectOptions.Tls files) {
+  private static NewestSslContext open(ConnectOptions options) {
     try {
-      return NewestSslContext.open(files);
+      return NewestSslContext.open(options);
     } catch (TlsException e) {
       throw Failures.withCause(
           new RefusedException(ErrorCode.OTHER, String.valueOf(e.getMessage())), e);

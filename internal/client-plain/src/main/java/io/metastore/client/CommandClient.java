@@ -3,7 +3,6 @@ package io.metastore.client;
 import io.grpc.Status;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
-import io.metastore.api.RemoteSetup;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
@@ -22,15 +21,15 @@ public final class CommandClient {
   private CommandClient() {}
 
   /**
-   * Connects as {@link Metastore#connect(ConnectOptions)} does.
+   * Connects as a program does.
    *
    * @param hints gets the obstacles and their remedies once, if calls wait at closed ports
    */
   public static Metastore connect(ConnectOptions options, Consumer<String> hints) {
-    RemoteSetup setup = RemoteSetup.of(options);
-    GrpcPort port = new GrpcPort(setup);
+
+    GrpcPort port = new GrpcPort(options);
     port.beginCommand(new FirstContact(hints));
-    return GrpcProvider.over(port, setup);
+    return GrpcProvider.over(port, options);
   }
 
   /** Returns true if a failure's message has each endpoint with its obstacle and its remedy. */

@@ -1,6 +1,6 @@
 package io.metastore.client;
 
-import io.metastore.api.RemoteSetup;
+import io.metastore.api.ConnectOptions;
 import io.metastore.api.host.TaskErrors;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.task.Ticks;
@@ -22,7 +22,7 @@ final class ConnectionGuard implements AutoCloseable {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration DRAIN = Duration.ofSeconds(5);
 
-  private final RemoteSetup setup;
+  private final ConnectOptions options;
   private final CompletableFuture<Void> failure = new CompletableFuture<>();
   private final TaskScope scope = TaskScope.open("metastore", failure::completeExceptionally);
   private final Set<MovableWatch> watches = ConcurrentHashMap.newKeySet();
@@ -30,9 +30,9 @@ final class ConnectionGuard implements AutoCloseable {
   private volatile ClusterConnection connection;
   private volatile @Nullable ClusterConnection retired;
 
-  ConnectionGuard(RemoteSetup setup) {
-    this.setup = setup;
-    connection = new ClusterConnection(setup, null);
+  ConnectionGuard(ConnectOptions options) {
+    this.options = options;
+    connection = new ClusterConnection(options, null);
     scope.forkRetrying("connection-guard", this::run);
   }
 
@@ -69,7 +69,7 @@ final class ConnectionGuard implements AutoCloseable {
     TaskErrors.awaitRoom();
     closeRetired();
     ClusterConnection old = connection;
-    connection = new ClusterConnection(setup, old);
+    connection = new ClusterConnection(options, old);
     retired = old;
     watches.forEach(MovableWatch::attach);
     LogLine.warn(LOG)

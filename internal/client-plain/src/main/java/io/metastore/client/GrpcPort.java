@@ -1,7 +1,7 @@
 package io.metastore.client;
 
 import com.google.protobuf.Message;
-import io.metastore.api.RemoteSetup;
+import io.metastore.api.ConnectOptions;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.protocol.Call;
 import io.metastore.protocol.typed.AdminPort;
@@ -19,9 +19,9 @@ final class GrpcPort implements StorePort, AutoCloseable {
   private final ConnectionGuard guard;
   private final AdminPort admin;
 
-  GrpcPort(RemoteSetup setup) {
-    guard = new ConnectionGuard(setup);
-    admin = new GrpcAdminPort(this, guard, setup.options());
+  GrpcPort(ConnectOptions options) {
+    guard = new ConnectionGuard(options);
+    admin = new GrpcAdminPort(this, guard, options);
   }
 
   /** See {@link ConnectionGuard#failure}. */

@@ -2,13 +2,12 @@ package io.metastore.client;
 
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
-import io.metastore.api.RemoteProvider;
-import io.metastore.api.RemoteSetup;
+import io.metastore.api.provider.RemoteProvider;
 import io.metastore.protocol.NettyEvents;
 import io.metastore.protocol.typed.TypedMetastore;
 
 /** Provider of stores on remote servers, over gRPC. */
-public final class GrpcProvider implements RemoteProvider {
+public final class GrpcProvider implements RemoteProvider<ConnectOptions, Metastore> {
   static {
     NettyEvents.turnOff();
   }
@@ -18,16 +17,11 @@ public final class GrpcProvider implements RemoteProvider {
 
   @Override
   public Metastore connect(ConnectOptions options) {
-    return connectWith(RemoteSetup.of(options));
+    return over(new GrpcPort(options), options);
   }
 
-  @Override
-  public Metastore connectWith(RemoteSetup setup) {
-    return over(new GrpcPort(setup), setup);
-  }
-
-  static Metastore over(GrpcPort port, RemoteSetup setup) {
+  static Metastore over(GrpcPort port, ConnectOptions options) {
     return new TypedMetastore(
-        port, setup.options().requestTimeout(), port::endpoints, port.failure(), port::close);
+        port, options.requestTimeout(), port::endpoints, port.failure(), port::close);
   }
 }

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
@@ -143,7 +144,12 @@ record MemberCalls(ClusterConnection store, ConnectOptions options) {
       return RemoteMember.open(
           endpoint,
           new ConnectOptions(
-              options.endpoints(), timeout, options.tls(), store.session().map(Session::user)));
+              options.endpoints(),
+              timeout,
+              options.tls(),
+              store.session().map(Session::user),
+              Optional.empty(),
+              false));
     } catch (IOException e) {
       throw Failures.withCause(
           new RefusedException(ErrorCode.OTHER, String.valueOf(e.getMessage())), e);

@@ -2,7 +2,6 @@ package io.metastore.client;
 
 import io.metastore.api.ConnectOptions;
 import io.metastore.core.tls.ClientTls;
-import io.metastore.core.tls.KeyFiles;
 import io.metastore.core.tls.TlsCredentials;
 import io.metastore.core.tls.TlsException;
 import io.metastore.core.tls.TlsOptions;
@@ -47,14 +46,13 @@ final class NewestSslContext extends SslContext implements AutoCloseable {
    *
    * @throws TlsException if one cannot be used
    */
-  static NewestSslContext open(ConnectOptions.Tls files) throws TlsException {
-    Optional<KeyFiles> identity =
-        files.identity().map(own -> new KeyFiles(own.certificate(), own.key()));
+  static NewestSslContext open(ConnectOptions connection) throws TlsException {
     TlsOptions options =
-        files
-            .source()
+        connection
+            .tls()
             .map(source -> TlsOptions.of(source, TrustOptions.Verified.SERVER))
-            .orElseGet(() -> TlsOptions.ofClient(new ClientTls.Files(files.trusted(), identity)));
+            .orElseGet(
+                () -> TlsOptions.ofClient(new ClientTls.Files(Optional.empty(), Optional.empty())));
     return new NewestSslContext(TlsCredentials.open("servers", options));
   }
 

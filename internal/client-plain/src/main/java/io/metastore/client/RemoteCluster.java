@@ -81,8 +81,7 @@ public final class RemoteCluster implements AutoCloseable {
 
   /** Returns options for a connection to the present member only. */
   public ConnectOptions member() {
-    return new ConnectOptions(
-        List.of(endpoint()), options.requestTimeout(), options.tls(), options.user());
+    return options.only(endpoint());
   }
 
   /** Sends a request until it is answered. */

@@ -23,7 +23,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -50,9 +49,7 @@ public final class RemoteMember implements AutoCloseable {
    */
   public static RemoteMember open(URI endpoint, ConnectOptions options) throws IOException {
     try {
-      return new RemoteMember(
-          new ConnectOptions(
-              List.of(endpoint), options.requestTimeout(), options.tls(), options.user()));
+      return new RemoteMember(options.only(endpoint));
     } catch (RefusedException e) {
       throw new IOException(e.getMessage(), e);
     }

@@ -1,7 +1,7 @@
 package io.metastore.client;
 
+import io.metastore.api.ConnectOptions;
 import io.metastore.api.ConnectOptions.User;
-import io.metastore.api.RemoteSetup;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
@@ -23,11 +23,11 @@ record UserSource(Supplier<User> supplier, boolean fixed) {
   }
 
   /** Returns empty for a client without a user. */
-  static Optional<UserSource> of(RemoteSetup setup) {
-    return setup
+  static Optional<UserSource> of(ConnectOptions options) {
+    return options
         .credentials()
         .map(own -> new UserSource(own, false))
-        .or(() -> setup.options().user().map(UserSource::of));
+        .or(() -> options.user().map(UserSource::of));
   }
 
   /** Returns the user, and may block for that. */

@@ -1,6 +1,6 @@
 /**
- * The client behind {@link io.metastore.api.Metastore#connect(String...)}, for our servers and
- * etcd's. It sends etcd's messages over gRPC.
+ * The client behind {@link io.metastore.api.Metastore#remote}, for our servers and etcd's. It sends
+ * etcd's messages over gRPC.
  *
  * <p>Each client has one {@link io.metastore.client.ClusterConnection}: a gRPC channel for each
  * endpoint, and one event loop. {@link io.metastore.client.EndpointFailover} chooses the endpoint.

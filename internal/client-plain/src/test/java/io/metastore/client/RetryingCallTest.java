@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.metastore.api.ConnectOptions;
-import io.metastore.api.RemoteSetup;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.protocol.Call;
 import java.io.IOException;
@@ -21,8 +20,7 @@ final class RetryingCallTest {
   void answerHasNoDependentThatItsCallerCouldRun() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         GrpcPort port =
-            new GrpcPort(
-                RemoteSetup.of(ConnectOptions.to("http://127.0.0.1:" + silent.getLocalPort())))) {
+            new GrpcPort(ConnectOptions.to("http://127.0.0.1:" + silent.getLocalPort()))) {
       RangeRequest request = RangeRequest.getDefaultInstance();
       CompletableFuture<?> answer = port.call(Call.RANGE, request, Duration.ofHours(1));
       // The event loop begins the calls in their order.

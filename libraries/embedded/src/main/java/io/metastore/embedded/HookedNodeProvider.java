@@ -1,7 +1,8 @@
 package io.metastore.embedded;
 
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
+import io.metastore.api.TlsSource;
 import io.metastore.api.hooks.HookedMember;
 import io.metastore.api.hooks.HookedMemberProvider;
 import io.metastore.core.tls.KeyFiles;
@@ -12,6 +13,7 @@ import io.metastore.raft.testing.TestHooks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 
 /** Provider of members for tests: each is a node in this JVM. */
@@ -20,8 +22,8 @@ public final class HookedNodeProvider implements HookedMemberProvider {
   public HookedNodeProvider() {}
 
   @Override
-  public HookedMember open(OpenOptions options) {
-    NodeProvider.Member member = NodeProvider.openMember(options);
+  public HookedMember open(EmbeddedSetup setup) {
+    NodeProvider.Member member = NodeProvider.openMember(setup);
     return new HookedNode(member.store(), member.node());
   }
 
@@ -32,8 +34,8 @@ public final class HookedNodeProvider implements HookedMemberProvider {
         tls(files.member(), files.authority()), tls(files.client(), files.authority()));
   }
 
-  private static OpenOptions.Tls tls(KeyFiles files, Path authority) {
-    return new OpenOptions.Tls(files.certificate(), files.key(), authority);
+  private static TlsSource.Pem tls(KeyFiles files, Path authority) {
+    return new TlsSource.Pem(files.certificate(), files.key(), "", Optional.of(authority));
   }
 
   private record HookedNode(Metastore store, Node node) implements HookedMember {

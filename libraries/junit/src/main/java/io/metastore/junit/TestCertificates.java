@@ -1,7 +1,6 @@
 package io.metastore.junit;
 
-import io.metastore.api.ConnectOptions;
-import io.metastore.api.OpenOptions;
+import io.metastore.api.TlsSource;
 import io.metastore.api.hooks.HookedMemberProvider.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +34,7 @@ public final class TestCertificates {
 
   /** Returns the file of the authority that clients must trust. */
   public Path authority() {
-    return files.client().authorities();
+    return files.client().authorities().orElseThrow();
   }
 
   /** Returns the file of the certificate that clients must have. */
@@ -48,12 +47,12 @@ public final class TestCertificates {
     return files.client().key();
   }
 
-  OpenOptions.Tls ofMembers() {
+  TlsSource ofMembers() {
     return files.member();
   }
 
-  ConnectOptions secure(ConnectOptions options) {
-    return options.trusting(authority()).identifiedBy(certificate(), key());
+  TlsSource ofClients() {
+    return files.client();
   }
 
   void delete() {

@@ -1,7 +1,7 @@
 package io.metastore.junit;
 
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.hooks.HookedMember;
 import io.metastore.testkit.network.Link;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Member of a {@link TestStore}. Not thread-safe. */
 public final class TestMember {
-  private final OpenOptions options;
+  private final EmbeddedSetup setup;
   private final Path directory;
   // Proxy in front of the member's client port, which holds back clients during a pause.
   private final Link clientLink;
@@ -26,8 +26,8 @@ public final class TestMember {
   // Ids of the members that this one must not hear; kept here, so that they outlast a restart.
   private Set<Long> ignored = Set.of();
 
-  private TestMember(OpenOptions options, Path directory, Link clients) {
-    this.options = options;
+  private TestMember(EmbeddedSetup setup, Path directory, Link clients) {
+    this.setup = setup;
     this.directory = directory;
     this.clientLink = clients;
   }
@@ -38,7 +38,7 @@ public final class TestMember {
    *
    * @param parent the parent of the temporary directory
    */
-  static TestMember open(OpenOptions options, Path parent) {
+  static TestMember open(EmbeddedSetup setup, Path parent) {
     Path directory;
     try {
       directory = Files.createTempDirectory(parent, "metastore-junit-");
@@ -47,7 +47,7 @@ public final class TestMember {
     }
     Link clients;
     try {
-      InetSocketAddress port = options.clients().orElseThrow();
+      InetSocketAddress port = setup.options().clients().orElseThrow();
       clients = Link.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), port);
     } catch (IOException e) {
       IllegalStateException failure = new IllegalStateException("no port for clients", e);
@@ -55,7 +55,7 @@ public final class TestMember {
       throw failure;
     }
     TestMember member =
-        new TestMember(options.withDirectory(directory.resolve("data")), directory, clients);
+        new TestMember(setup.withDirectory(directory.resolve("data")), directory, clients);
     try {
       member.start();
       return member;
@@ -67,7 +67,7 @@ public final class TestMember {
 
   /** Returns the member's name in the cluster. */
   public String name() {
-    return options.member().name();
+    return setup.options().name();
   }
 
   /**
@@ -75,7 +75,7 @@ public final class TestMember {
    * restart keeps it.
    */
   public String endpoint() {
-    String scheme = options.member().tls().isPresent() ? "https" : "http";
+    String scheme = setup.options().tls().isPresent() ? "https" : "http";
     return scheme + "://127.0.0.1:" + clientLink.address().getPort();
   }
 
@@ -97,7 +97,7 @@ public final class TestMember {
   /** Starts the member with the data that it had; has no effect when it is running. */
   public void start() {
     if (running == null) {
-      HookedMember member = InstalledHooks.find().open(options);
+      HookedMember member = InstalledHooks.find().open(setup);
       running = member;
       member.ignore(ignored);
     }

@@ -1,8 +1,8 @@
 package io.metastore.junit;
 
-import io.metastore.api.ConnectOptions;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
+import io.metastore.api.RemoteSetup;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.api.host.LeaseTimeSkips;
@@ -76,12 +76,10 @@ public final class TestStore implements AutoCloseable {
     List<TestMember> opened = new ArrayList<>();
     try {
       for (String name : peers.keySet()) {
-        OpenOptions options = options(name, peers, storage);
+        EmbeddedSetup setup = setup(name, peers, storage);
         opened.add(
             TestMember.open(
-                certificates == null
-                    ? options
-                    : options.asMember(options.member().withTls(certificates.ofMembers())),
+                certificates == null ? setup : setup.withTls(certificates.ofMembers()),
                 temporaryFiles()));
       }
     } catch (RuntimeException | Error e) {
@@ -131,9 +129,9 @@ public final class TestStore implements AutoCloseable {
 
   private static Metastore connect(
       List<TestMember> members, @Nullable TestCertificates certificates) {
-    ConnectOptions options =
-        ConnectOptions.to(members.stream().map(TestMember::endpoint).toArray(String[]::new));
-    return Metastore.connect(certificates == null ? options : certificates.secure(options));
+    RemoteSetup setup =
+        Metastore.remote(members.stream().map(TestMember::endpoint).toArray(String[]::new));
+    return (certificates == null ? setup : setup.withTls(certificates.ofClients())).connect();
   }
 
   private static Runnable[] closeActions(
@@ -144,21 +142,16 @@ public final class TestStore implements AutoCloseable {
         .toArray(Runnable[]::new);
   }
 
-  static OpenOptions options(String name, Map<String, URI> peers, String storage) {
-    OpenOptions.Member defaults = OpenOptions.Member.of(name, peers, "test");
-    return OpenOptions.inMemory()
-        .withStorage(storage)
-        .asMember(
-            new OpenOptions.Member(
-                name,
-                defaults.peerUrl(),
-                // Port 0 means that a single member does not listen for peers.
-                peers.size() == 1 ? loopback(0) : defaults.peerListen(),
-                defaults.initialCluster(),
-                defaults.clusterToken(),
-                new OpenOptions.Elections(HEARTBEAT, ELECTION),
-                defaults.tls()))
-        .servingClients(loopback(FreePorts.next()));
+  static EmbeddedSetup setup(String name, Map<String, URI> peers, String storage) {
+    EmbeddedSetup setup =
+        Metastore.inMemory()
+            .keepingAllHistory()
+            .withStorage(storage)
+            .asMember(name, peers, "test")
+            .withElections(HEARTBEAT, ELECTION)
+            .servingClients(loopback(FreePorts.next()));
+    // Port 0 means that a single member does not listen for peers.
+    return peers.size() == 1 ? setup.withPeerListen(loopback(0)) : setup;
   }
 
   private static InetSocketAddress loopback(int port) {

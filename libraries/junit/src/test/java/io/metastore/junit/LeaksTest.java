@@ -35,7 +35,7 @@ class LeaksTest {
   @TempDir private Path temp;
 
   private TestMember member() {
-    return TestMember.open(TestStore.options("a", PEERS, "memory"), temp);
+    return TestMember.open(TestStore.setup("a", PEERS, "memory"), temp);
   }
 
   private List<Path> files() throws IOException {
@@ -72,7 +72,7 @@ class LeaksTest {
   void memberThatDoesNotStartLeavesNothing() throws IOException {
     assertThrows(
         RefusedException.class,
-        () -> TestMember.open(TestStore.options("a", PEERS, "no-such-engine"), temp));
+        () -> TestMember.open(TestStore.setup("a", PEERS, "no-such-engine"), temp));
     assertEquals(List.of(), files());
   }
 

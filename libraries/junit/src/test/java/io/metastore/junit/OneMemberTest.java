@@ -25,7 +25,7 @@ class OneMemberTest {
   @Test
   void allClientsSeeTheSameStore(TestStore store, Metastore client) {
     Patient.put(client, "/seen", "1");
-    try (Metastore other = Metastore.connect(store.endpoint())) {
+    try (Metastore other = Metastore.remote(store.endpoint()).connect()) {
       assertEquals("1", Patient.get(other, "/seen"));
     }
     assertEquals("1", Patient.get(store.members().getFirst().store(), "/seen"));

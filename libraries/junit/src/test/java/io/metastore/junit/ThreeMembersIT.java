@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
 import io.metastore.api.Range;
 import io.metastore.api.error.MetastoreException;
@@ -91,7 +90,7 @@ class ThreeMembersIT {
       assertTrue(Set.of("before", "meanwhile").contains(held.get()));
     }
     assertEquals("meanwhile", Patient.get(paused.store(), "/paused"));
-    try (Metastore through = Metastore.connect(paused.endpoint())) {
+    try (Metastore through = Metastore.remote(paused.endpoint()).connect()) {
       assertEquals("meanwhile", Patient.get(through, "/paused"));
     }
   }
@@ -132,7 +131,6 @@ class ThreeMembersIT {
   }
 
   private static Metastore impatient(TestMember member) {
-    return Metastore.connect(
-        ConnectOptions.to(member.endpoint()).withRequestTimeout(Duration.ofMillis(500)));
+    return Metastore.remote(member.endpoint()).withRequestTimeout(Duration.ofMillis(500)).connect();
   }
 }

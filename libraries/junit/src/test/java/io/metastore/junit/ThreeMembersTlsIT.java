@@ -4,8 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
+import io.metastore.api.RemoteSetup;
+import io.metastore.api.TlsSource;
 import io.metastore.api.error.MetastoreException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -19,11 +20,11 @@ class ThreeMembersTlsIT {
     Patient.put(client, "/seen", "1");
     assertEquals("1", Patient.get(store.members().getLast().store(), "/seen"));
     assertTrue(store.endpoint().startsWith("https://"));
-    ConnectOptions stranger =
-        ConnectOptions.to(store.endpoint())
-            .trusting(store.certificates().orElseThrow().authority())
+    RemoteSetup stranger =
+        Metastore.remote(store.endpoint())
+            .withTls(TlsSource.trustingPem(store.certificates().orElseThrow().authority()))
             .withRequestTimeout(Duration.ofSeconds(1));
-    try (Metastore refused = Metastore.connect(stranger)) {
+    try (Metastore refused = stranger.connect()) {
       assertThrows(MetastoreException.class, () -> refused.get("/seen"));
     }
   }

@@ -8,8 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
+import io.metastore.api.RemoteSetup;
+import io.metastore.api.TlsSource;
 import io.metastore.api.error.RefusedException;
 import io.metastore.spring.Applications.Small;
 import io.metastore.spring.store.SetupException;
@@ -176,11 +177,10 @@ final class EmbeddedIT {
         ConfigurableApplicationContext remote =
             run(WithBundles.class, with(tls, "metastore.remote.endpoints=https://" + clients))) {
       makeCertificate(certificate, key);
-      ConnectOptions renewed =
-          ConnectOptions.to("https://" + clients)
-              .trusting(certificate)
-              .identifiedBy(certificate, key);
-      try (Metastore other = Metastore.connect(renewed)) {
+      RemoteSetup renewed =
+          Metastore.remote("https://" + clients)
+              .withTls(TlsSource.ofPem(certificate, key, certificate));
+      try (Metastore other = renewed.connect()) {
         Await.answer("a put with the new certificate", () -> other.put("key", "value"));
       }
       assertTrue(server.getBean(Metastore.class).get("key").isPresent());

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.spring.shedlock.MetastoreLockProvider;
 import java.io.File;
 import java.net.URL;
@@ -48,7 +47,7 @@ final class OptionalLibrariesIT {
     @Override
     public String call() {
       Duration hour = Duration.ofHours(1);
-      try (Metastore store = Metastore.open(OpenOptions.inMemory().withRequestTimeout(hour))) {
+      try (Metastore store = Metastore.inMemory().withRequestTimeout(hour).open()) {
         MetastoreLockProvider locks = new MetastoreLockProvider(store);
         LockConfiguration job = new LockConfiguration(Instant.now(), "job", hour, Duration.ZERO);
         return locks.lock(job).isPresent() + " " + locks.lock(job).isPresent();

@@ -168,8 +168,8 @@ final class ClusterSettings {
       if (setup == null) {
         return Optional.empty();
       }
-      if (setup.cluster().isEmpty()) {
-        return Optional.of(setup.options().member())
+      if (setup.options().cluster().isEmpty()) {
+        return Optional.of(setup.options())
             .filter(member -> member.peerListen().getPort() != 0)
             .map(member -> member.peerUrl().getHost());
       }

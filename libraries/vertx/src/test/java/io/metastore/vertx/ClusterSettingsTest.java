@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.AutoCluster;
 import io.metastore.api.EmbeddedSetup;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.backup.BackupPlan;
 import java.io.IOException;
 import java.io.StringReader;
@@ -78,14 +77,17 @@ final class ClusterSettingsTest {
             BackupPlan.snapshots(Path.of("my backups").toUri())
                 .every(Duration.ofMinutes(1))
                 .keeping(2)),
-        setup.backups());
-    assertEquals(Optional.of(Duration.ofSeconds(9)), setup.finalizeUpgradesAfter());
-    assertEquals(Duration.ofSeconds(7), setup.options().maintenance().history());
+        setup.options().backups());
+    assertEquals(Optional.of(Duration.ofSeconds(9)), setup.options().finalizeAfter());
+    assertEquals(Duration.ofSeconds(7), setup.options().history());
     assertFalse(
-        read(text + "A.enabled=false").embedded().backups().getFirst().restoresLostCluster());
-    assertEquals(
-        OpenOptions.at(Path.of("d")).keepingHistory(Duration.ofMinutes(10)),
-        read("").embedded().options());
+        read(text + "A.enabled=false")
+            .embedded()
+            .options()
+            .backups()
+            .getFirst()
+            .restoresLostCluster());
+    assertEquals(Duration.ofMinutes(10), read("").embedded().options().history());
   }
 
   @ParameterizedTest
@@ -110,7 +112,8 @@ final class ClusterSettingsTest {
     Logger log = Logger.getLogger(ClusterSettings.class.getName());
     log.setFilter(line -> warnings.add(new SimpleFormatter().formatMessage(line)));
     try {
-      assertEquals(List.of(), read("vertx.metastore.archive.target=").embedded().backups());
+      assertEquals(
+          List.of(), read("vertx.metastore.archive.target=").embedded().options().backups());
     } finally {
       log.setFilter(null);
     }
@@ -135,7 +138,12 @@ final class ClusterSettingsTest {
     String archive = "vertx.metastore.archive.target=b;vertx.metastore.archive.";
     assertEquals(
         Duration.ZERO,
-        read(archive + "retention-seconds=0").embedded().backups().getFirst().retention());
+        read(archive + "retention-seconds=0")
+            .embedded()
+            .options()
+            .backups()
+            .getFirst()
+            .retention());
     for (String bad :
         List.of(
             "every-seconds=0",

@@ -1,7 +1,7 @@
 package io.metastore.vertx;
 
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.testkit.MemoryFolder;
 import io.metastore.testkit.network.FreePorts;
 import java.net.URI;
@@ -31,10 +31,11 @@ final class EmbeddedSuiteIT extends VertxSuite {
       peers.put(name, URI.create("http://127.0.0.1:" + FreePorts.next()));
     }
     for (String name : peers.keySet()) {
-      OpenOptions.Member member =
-          OpenOptions.Member.of(name, peers, "suite")
+      EmbeddedSetup member =
+          Metastore.inMemory()
+              .asMember(name, peers, "suite")
               .withElections(Duration.ofMillis(100), ELECTION);
-      MEMBERS.add(Metastore.open(OpenOptions.at(folder.resolve(name)).asMember(member)));
+      MEMBERS.add(member.withStorage("rocksdb").withDirectory(folder.resolve(name)).open());
     }
   }
 

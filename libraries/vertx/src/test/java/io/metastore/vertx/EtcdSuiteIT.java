@@ -22,7 +22,7 @@ final class EtcdSuiteIT extends VertxSuite {
   static void startEtcd(@TempDir(factory = MemoryFolder.class) Path folder) throws IOException {
     Installed.require(Etcd.EXECUTABLE, "etcd-server");
     etcd = Etcd.start(folder);
-    client = Metastore.connect(etcd.endpoint());
+    client = Metastore.remote(etcd.endpoint()).connect();
   }
 
   @Override

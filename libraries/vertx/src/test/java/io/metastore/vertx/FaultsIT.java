@@ -91,7 +91,7 @@ final class FaultsIT {
     Metastore store = test.client();
     int port = URI.create(test.endpoint()).getPort();
     try (Link link = Link.open(loopback(0), loopback(port));
-        Metastore far = Metastore.connect("http://127.0.0.1:" + link.address().getPort());
+        Metastore far = Metastore.remote("http://127.0.0.1:" + link.address().getPort()).connect();
         nodes) {
       Node cut = nodes.start(far, SHORT, new VertxOptions().setHAEnabled(true));
       Node other = nodes.start(store);

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.testkit.Await;
 import io.vertx.core.Promise;
@@ -22,7 +21,7 @@ final class FullStoreIT {
 
   @Test
   void aNewNodeStartsAndIsReachedWhenThereIsSpace() {
-    try (Metastore store = Metastore.open(OpenOptions.inMemory().withQuota(QUOTA_BYTES));
+    try (Metastore store = Metastore.inMemory().withQuota(QUOTA_BYTES).open();
         TestNodes nodes = new TestNodes()) {
       TestNodes.Node old = nodes.start(store);
       Promise<Object> received = Promise.promise();

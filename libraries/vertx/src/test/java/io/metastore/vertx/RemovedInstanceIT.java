@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.api.AutoCluster;
 import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import java.net.URI;
@@ -24,7 +23,8 @@ final class RemovedInstanceIT {
     List<String> addresses =
         List.of("127.0.0.1:" + FreePorts.next(), "127.0.0.1:" + FreePorts.next());
     EmbeddedSetup setup =
-        EmbeddedSetup.of(OpenOptions.inMemory().withRequestTimeout(TestNodes.LONG))
+        Metastore.inMemory()
+            .withRequestTimeout(TestNodes.LONG)
             .inCluster(AutoCluster.of("token", addresses).withFounders(1));
     try (Metastore staying = setup.open();
         Metastore removed = setup.open();

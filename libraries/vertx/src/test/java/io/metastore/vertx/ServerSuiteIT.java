@@ -42,7 +42,7 @@ final class ServerSuiteIT extends VertxSuite {
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     builder.environment().put("METASTORE_JAVA_OPTS", ShortJvm.OPTIONS);
     server = builder.start();
-    client = Metastore.connect(ENDPOINT);
+    client = Metastore.remote(ENDPOINT).connect();
     Await.answer("the server serves; see target/server.log", () -> client.get("/"));
   }
 

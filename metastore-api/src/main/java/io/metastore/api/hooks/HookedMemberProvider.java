@@ -1,6 +1,7 @@
 package io.metastore.api.hooks;
 
-import io.metastore.api.OpenOptions;
+import io.metastore.api.EmbeddedSetup;
+import io.metastore.api.TlsSource;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -12,14 +13,14 @@ public interface HookedMemberProvider {
    * @param member files for all members on this machine
    * @param client files for their clients
    */
-  record Certificates(OpenOptions.Tls member, OpenOptions.Tls client) {}
+  record Certificates(TlsSource.Pem member, TlsSource.Pem client) {}
 
   /**
    * Opens a member.
    *
    * @throws io.metastore.api.error.RefusedException if it cannot be opened; nothing is left running
    */
-  HookedMember open(OpenOptions options);
+  HookedMember open(EmbeddedSetup setup);
 
   /**
    * Writes new certificates into a folder.

@@ -27,10 +27,8 @@ record RunningSource(RemoteSnapshot snapshot, Optional<String> doubt) {
       throws IOException {
     List<String> doubts = new ArrayList<>();
     for (URI endpoint : cluster.endpoints()) {
-      var member =
-          new ConnectOptions(
-              List.of(endpoint), cluster.requestTimeout(), cluster.tls(), cluster.user());
-      RemoteSnapshot snapshot = new RemoteSnapshot(member, ownFormat);
+
+      RemoteSnapshot snapshot = new RemoteSnapshot(cluster.only(endpoint), ownFormat);
       Optional<String> doubt =
           snapshot
               .awaitCurrent()

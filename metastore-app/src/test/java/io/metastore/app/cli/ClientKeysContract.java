@@ -55,7 +55,7 @@ abstract class ClientKeysContract {
   void connect(@TempDir Path folder) throws Exception {
     home = folder;
     endpoint = start(folder);
-    store = Metastore.connect(endpoint).withTimeout(Duration.ofMinutes(2));
+    store = Metastore.remote(endpoint).connect().withTimeout(Duration.ofMinutes(2));
     closers.add(store::close);
     store.put("/first", "");
   }

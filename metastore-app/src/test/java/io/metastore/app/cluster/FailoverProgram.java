@@ -3,7 +3,6 @@ package io.metastore.app.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.InstanceRegistry;
 import io.metastore.api.KeyValue;
 import io.metastore.api.Keys;
@@ -79,7 +78,7 @@ final class FailoverProgram implements AutoCloseable {
   /** Connects, and throws unless the client has drawn the member. */
   private static Metastore connectAt(ProcessCluster cluster, long memberId) {
     String[] urls = cluster.names().stream().map(cluster::clientUrl).toArray(String[]::new);
-    Metastore store = Metastore.connect(ConnectOptions.to(urls).withRequestTimeout(TIMEOUT));
+    Metastore store = Metastore.remote(urls).withRequestTimeout(TIMEOUT).connect();
     long start = System.nanoTime();
     // A client that has waited longer may have left the member that it prefers.
     if (memberOf(store) == memberId

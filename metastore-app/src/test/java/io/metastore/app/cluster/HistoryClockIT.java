@@ -30,8 +30,9 @@ final class HistoryClockIT {
             ProcessCluster.start(
                 folder, "--auto-compaction-retention=" + PERIOD.toSeconds() + "s");
         Metastore store =
-            Metastore.connect(
-                cluster.names().stream().map(cluster::clientUrl).toArray(String[]::new))) {
+            Metastore.remote(
+                    cluster.names().stream().map(cluster::clientUrl).toArray(String[]::new))
+                .connect()) {
       for (String name : cluster.names()) {
         cluster.kill(name);
         cluster.launch(name, FakeTime.environment(clock));

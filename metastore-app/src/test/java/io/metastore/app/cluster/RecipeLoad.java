@@ -3,7 +3,6 @@ package io.metastore.app.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.metastore.api.Compare;
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.Delete;
 import io.metastore.api.FairReadWriteLock;
 import io.metastore.api.FairSemaphore;
@@ -142,7 +141,7 @@ final class RecipeLoad implements AutoCloseable {
   }
 
   private static Metastore client(List<Link> through) {
-    return Metastore.connect(ConnectOptions.to(urls(through)).withRequestTimeout(TIMEOUT));
+    return Metastore.remote(urls(through)).withRequestTimeout(TIMEOUT).connect();
   }
 
   private void openCache(Metastore store) {

@@ -54,9 +54,9 @@ final class ReleasedClient implements AutoCloseable {
     ClassLoader former = Thread.currentThread().getContextClassLoader();
     Thread.currentThread().setContextClassLoader(LOADER);
     try {
-      Object options = call("ConnectOptions", null, "to", (Object) urls);
-      options = call("ConnectOptions", options, "withRequestTimeout", timeout);
-      return new ReleasedClient(call("Metastore", null, "connect", options));
+      Object setup = call("Metastore", null, "remote", (Object) urls);
+      setup = call("RemoteSetup", setup, "withRequestTimeout", timeout);
+      return new ReleasedClient(call("RemoteSetup", setup, "connect"));
     } finally {
       Thread.currentThread().setContextClassLoader(former);
     }

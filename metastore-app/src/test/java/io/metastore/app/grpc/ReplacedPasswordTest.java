@@ -105,7 +105,7 @@ final class ReplacedPasswordTest {
   }
 
   private static Metastore withUsers(OurNode node) {
-    try (Metastore open = Metastore.connect("http://" + node.endpoint())) {
+    try (Metastore open = Metastore.remote("http://" + node.endpoint()).connect()) {
       AccessControl access = open.withTimeout(Duration.ofMinutes(2)).admin().access();
       for (String user : new String[] {"root", "ada"}) {
         access.addUser(user, "old");

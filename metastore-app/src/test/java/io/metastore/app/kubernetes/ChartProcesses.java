@@ -1,7 +1,8 @@
 package io.metastore.app.kubernetes;
 
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
+import io.metastore.api.RemoteSetup;
+import io.metastore.api.TlsSource;
 import io.metastore.app.Document;
 import io.metastore.app.Programs;
 import io.metastore.app.tls.Authority;
@@ -178,17 +179,19 @@ final class ChartProcesses implements AutoCloseable {
 
   /** Returns a new client of a pod. It is closed with the release. */
   Metastore connect(Pod pod) {
-    ConnectOptions options =
-        ConnectOptions.to((tls ? "https://" : "http://") + pod.address() + ":" + pod.port("client"))
+    RemoteSetup options =
+        Metastore.remote((tls ? "https://" : "http://") + pod.address() + ":" + pod.port("client"))
             .withRequestTimeout(Duration.ofSeconds(3));
     Path secret = root.resolve(SECRET);
     allClients.add(
-        Metastore.connect(
-            tls
-                ? options
-                    .trusting(secret.resolve("ca.crt"))
-                    .identifiedBy(secret.resolve("tls.crt"), secret.resolve("tls.key"))
-                : options));
+        (tls
+                ? options.withTls(
+                    TlsSource.ofPem(
+                        secret.resolve("tls.crt"),
+                        secret.resolve("tls.key"),
+                        secret.resolve("ca.crt")))
+                : options)
+            .connect());
     return allClients.getLast();
   }
 

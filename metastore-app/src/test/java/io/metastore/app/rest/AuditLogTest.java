@@ -10,7 +10,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.app.grpc.stub.AuthGrpc;
@@ -247,8 +246,7 @@ final class AuditLogTest {
     server.send("DELETE", "/kv/a/1");
     server.sendText("POST", "/restore/a/?prefix&revision=2", "");
     try (Metastore client =
-        Metastore.connect(
-            ConnectOptions.to(server.url()).withRequestTimeout(Duration.ofMinutes(2)))) {
+        Metastore.remote(server.url()).withRequestTimeout(Duration.ofMinutes(2)).connect()) {
       Restoration.of(client, Keys.prefix("a/"), 1).apply(client, done -> {});
       client.put("after", "");
     }

@@ -13,7 +13,6 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.error.ErrorCode;
@@ -173,7 +172,9 @@ final class BrowsingTest {
         "200 {'versions':[{'revision':9,'deleted':true,T,'user':'root'}],'oldest_revision':1}",
         text(server.send("GET", "/history/app/a/2?user=root", login(server, "ann"))));
     try (Metastore ann =
-        Metastore.connect(ConnectOptions.to(server.url()).asUser("ann", "p"))
+        Metastore.remote(server.url())
+            .asUser("ann", "p")
+            .connect()
             .withTimeout(Duration.ofMinutes(1))) {
       List<Long> all = LongStream.range(-1000, 1000).boxed().toList();
       assertEquals(Set.of(2L, 3L, 8L, 9L), ann.origins(Keys.prefix("app/a/"), all).keySet());

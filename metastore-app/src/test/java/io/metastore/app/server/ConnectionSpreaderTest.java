@@ -81,7 +81,9 @@ final class ConnectionSpreaderTest {
         };
     try (OurNode server = OurNode.start(folder, "memory", Map.of(), nodes);
         Metastore store =
-            Metastore.connect("http://" + server.endpoint()).withTimeout(Duration.ofMinutes(3))) {
+            Metastore.remote("http://" + server.endpoint())
+                .connect()
+                .withTimeout(Duration.ofMinutes(3))) {
       store.admin().access().addUser("root", "secret");
       store.admin().access().addRole("root");
       store.admin().access().grantRole("root", "root");

@@ -41,7 +41,7 @@ final class MemberMonitorTest {
   @Test
   void programHasMetricsAndIsACaller() {
     NodeProvider.Member member =
-        NodeProvider.openMemberWith(Metastore.inMemory().withRequestTimeout(Duration.ofMinutes(2)));
+        NodeProvider.openMember(Metastore.inMemory().withRequestTimeout(Duration.ofMinutes(2)));
     try (Metastore store = member.store()) {
       Watch watch = store.watch(Keys.prefix("/watched/"));
       Await.until(

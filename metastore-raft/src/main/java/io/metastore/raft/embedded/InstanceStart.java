@@ -18,7 +18,7 @@ final class InstanceStart {
   /** Leaves nothing running if it fails. */
   static Node run(NodeOptions options, EmbeddedSetup setup)
       throws StartException, InterruptedException {
-    AutoCluster settings = setup.cluster().orElseThrow();
+    AutoCluster settings = setup.options().cluster().orElseThrow();
     long began = System.nanoTime();
     while (true) {
       Node node = ProgramGate.start(options, setup);

@@ -2,14 +2,15 @@ package io.metastore.raft.embedded;
 
 import io.metastore.api.AutoCluster;
 import io.metastore.api.Bootstrap;
-import io.metastore.api.EmbeddedProvider;
 import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions;
+import io.metastore.api.TlsSource;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.net.Urls;
+import io.metastore.api.provider.EmbeddedProvider;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.Choice;
@@ -20,7 +21,6 @@ import io.metastore.backup.snapshot.SnapshotFile;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.task.Failures;
-import io.metastore.core.tls.KeyFiles;
 import io.metastore.core.tls.TlsOptions;
 import io.metastore.core.tls.TrustOptions;
 import io.metastore.protocol.typed.TypedMetastore;
@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** Provider of embedded stores: each is a node in this JVM. */
-public final class NodeProvider implements EmbeddedProvider {
+public final class NodeProvider implements EmbeddedProvider<EmbeddedSetup, Metastore> {
   /** Version of the etcd API that a node reports, the same as in {@code metastore-app}. */
   private static final String ETCD_VERSION = "3.7.1";
 
@@ -80,30 +80,26 @@ public final class NodeProvider implements EmbeddedProvider {
   public record Member(Metastore store, Node node) {}
 
   @Override
-  public Metastore open(OpenOptions options) {
-    return openMember(options).store();
+  public Metastore open(EmbeddedSetup setup) {
+    return openMember(setup).store();
   }
 
   @Override
-  public Metastore openWith(EmbeddedSetup setup) {
-    return openMemberWith(setup).store();
-  }
-
-  @Override
-  public void restore(Path file, OpenOptions member, long revisionBump) {
+  public void restore(Path file, EmbeddedSetup setup, long revisionBump) {
+    OpenOptions member = setup.options();
     Path directory =
         member
             .directory()
             .orElseThrow(
                 () -> new IllegalArgumentException("member: the options have no directory"));
-    if (member.member().bootstrap() instanceof Bootstrap.Join) {
+    if (member.bootstrap() instanceof Bootstrap.Join) {
       throw new IllegalArgumentException(
           "member: only a member that founds a cluster can be restored from a snapshot,"
               + " but this member joins a cluster");
     }
     StorageEngineProvider engine = engine(member.storage());
     try {
-      NodeOptions options = nodeOptions(EmbeddedSetup.of(member), engine, directory, List.of());
+      NodeOptions options = nodeOptions(setup, engine, directory, List.of());
       long bump = revisionBump == JUMP ? MemberRestore.JUMP : revisionBump;
       var unused = restore(MemberRestore.of(options, options.cluster()), file, bump);
     } catch (StartException e) {
@@ -136,12 +132,7 @@ public final class NodeProvider implements EmbeddedProvider {
    *
    * @throws RefusedException if the store cannot be opened; nothing is left running
    */
-  public static Member openMember(OpenOptions options) {
-    return openMemberWith(EmbeddedSetup.of(options));
-  }
-
-  /** Like {@link #openMember}, with all options. */
-  public static Member openMemberWith(EmbeddedSetup setup) {
+  public static Member openMember(EmbeddedSetup setup) {
     OpenOptions options = setup.options();
     StorageEngineProvider engine = engine(options.storage());
     PlannedFrontEnd frontEnd = options.clients().map(PlannedFrontEnd::at).orElse(null);
@@ -193,7 +184,7 @@ public final class NodeProvider implements EmbeddedProvider {
       NodeOptions given, EmbeddedSetup setup, @Nullable PlannedFrontEnd planned)
       throws StartException, InterruptedException {
     OpenOptions options = setup.options();
-    Optional<AutoCluster> automatic = setup.cluster();
+    Optional<AutoCluster> automatic = options.cluster();
     NodeMonitor monitor =
         planned == null ? PlannedFrontEnd.monitor() : planned.provider().monitor();
     NodeOptions ofNode =
@@ -210,7 +201,7 @@ public final class NodeProvider implements EmbeddedProvider {
         automatic.isPresent() ? InstanceStart.run(ofNode, setup) : ProgramGate.start(ofNode, setup);
     try {
       monitor.observe(node, ofNode.maintenance().quotaBytes());
-      setup.finalizeUpgradesAfter().ifPresent(node::finalizeUpgradesAfter);
+      options.finalizeAfter().ifPresent(node::finalizeUpgradesAfter);
       if (automatic.isEmpty() && isAlone(node, options.requestTimeout())) {
         awaitReady(node);
         if (lastingAndNew) {
@@ -283,22 +274,20 @@ public final class NodeProvider implements EmbeddedProvider {
       throws StartException {
     SystemText.check(directory);
     OpenOptions options = setup.options();
-    boolean fixed = setup.cluster().isEmpty();
-    OpenOptions.Member member = options.member();
+    boolean fixed = options.cluster().isEmpty();
+
     // Only a running cluster that switches to TLS has a use for a port in the clear.
-    if (member.tls().isPresent()
-        && member.peerListen().getPort() != 0
-        && !Urls.isSecure(member.peerUrl())
+    if (options.tls().isPresent()
+        && options.peerListen().getPort() != 0
+        && !Urls.isSecure(options.peerUrl())
         && !Node.hasData(directory)) {
       throw new StartException(
           "the peer URL "
-              + member.peerUrl()
+              + options.peerUrl()
               + " must begin with https:// because this member has a certificate for the others");
     }
-    String token = member.clusterToken();
-    if (fixed
-        && member.peerListen().getPort() == 0
-        && token.equals(OpenOptions.Member.alone().clusterToken())) {
+    String token = options.token();
+    if (fixed && options.peerListen().getPort() == 0 && token.equals(OpenOptions.ALONE)) {
       try {
         token = ClusterToken.of(directory, token);
       } catch (IOException e) {
@@ -307,20 +296,24 @@ public final class NodeProvider implements EmbeddedProvider {
     }
     MemberOptions withPeers =
         MemberOptions.of(
-                member.name(), directory, member.peerListen(), List.of(member.peerUrl()), endpoints)
-            .withPeerTransport(member.peerTransport());
+                options.name(),
+                directory,
+                options.peerListen(),
+                List.of(options.peerUrl()),
+                endpoints)
+            .withPeerTransport(options.peerTransport());
     return new NodeOptions(
-        fixed && member.peerListen().getPort() == 0
+        fixed && options.peerListen().getPort() == 0
             ? withPeers.withoutPeers()
-            : member.tls().map(tls -> withPeers.withPeerTls(peerTls(tls))).orElse(withPeers),
+            : options.tls().map(tls -> withPeers.withPeerTls(peerTls(tls))).orElse(withPeers),
         new EngineOptions(engine, options.storageSettings()),
-        cluster(member, token),
+        cluster(options, token),
         tuning(setup),
         new MaintenanceOptions(
-            options.maintenance().history(),
-            options.maintenance().revisions(),
-            options.maintenance().quotaBytes(),
-            options.maintenance().autoDisarm()),
+            options.history(),
+            options.revisions(),
+            options.quotaBytes(),
+            options.quotaAutoDisarm()),
         ETCD_VERSION,
         NodeMetrics.NONE);
   }
@@ -329,27 +322,29 @@ public final class NodeProvider implements EmbeddedProvider {
     OpenOptions options = setup.options();
     TuningOptions defaults = TuningOptions.DEFAULTS;
     return new TuningOptions(
-        options.member().elections().heartbeatInterval(),
-        options.member().elections().electionTimeout(),
+        options.heartbeatInterval(),
+        options.electionTimeout(),
         defaults.watchProgressInterval(),
         defaults.leaseCheckpoints(),
         defaults.tokenTtl(),
         new TuningOptions.Limits(
             defaults.limits().proposalQueueMax(),
-            setup.requestLimit().orElse(defaults.limits().requestBytesMax()),
-            setup.txnLimit().orElse(defaults.limits().txnOpsMax()),
+            options.requestBytesMax() > 0
+                ? options.requestBytesMax()
+                : defaults.limits().requestBytesMax(),
+            options.txnOpsMax() > 0 ? options.txnOpsMax() : defaults.limits().txnOpsMax(),
             options.keyBytesMax(),
             options.requestTimeout()),
         options.memoryBytes());
   }
 
-  private static ClusterOptions cluster(OpenOptions.Member member, String token) {
-    Map<String, List<URI>> members = new HashMap<>(member.initialCluster());
+  private static ClusterOptions cluster(OpenOptions options, String token) {
+    Map<String, List<URI>> members = new HashMap<>(options.founders());
     ClusterEntry entry =
-        member.bootstrap() instanceof Bootstrap.FoundOrJoin
+        options.bootstrap() instanceof Bootstrap.FoundOrJoin
             ? ClusterEntry.FOUND_OR_JOIN
             : ClusterEntry.FOUND_OR_FAIL;
-    if (member.bootstrap() instanceof Bootstrap.Join join) {
+    if (options.bootstrap() instanceof Bootstrap.Join join) {
       join.members().forEach(url -> members.put("at " + url.getAuthority(), List.of(url)));
       ClusterEntry learner = join.replica() ? ClusterEntry.REPLICA : ClusterEntry.JOIN_AS_LEARNER;
       entry = join.promoted() ? ClusterEntry.JOIN : learner;
@@ -357,19 +352,9 @@ public final class NodeProvider implements EmbeddedProvider {
     return ClusterOptions.ofNew(members, token).withEntry(entry);
   }
 
-  private static TlsOptions peerTls(OpenOptions.Tls files) {
-    TlsOptions tls = tls(files);
+  private static TlsOptions peerTls(TlsSource source) {
+    TlsOptions tls = TlsOptions.of(source, TrustOptions.Verified.BOTH);
     return tls.withTrust(tls.trust().withSourceChecked().withServersOnly());
-  }
-
-  /** Returns the options of TLS in both directions. */
-  static TlsOptions tls(OpenOptions.Tls files) {
-    if (files.source().isPresent()) {
-      return TlsOptions.of(files.source().get(), TrustOptions.Verified.BOTH);
-    }
-    return TlsOptions.of(
-        new KeyFiles(files.certificate(), files.key()),
-        TrustOptions.of(TrustOptions.Verified.BOTH, files.authorities()));
   }
 
   private static StorageEngineProvider engine(String name) {

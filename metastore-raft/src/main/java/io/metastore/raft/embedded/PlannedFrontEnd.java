@@ -4,6 +4,8 @@ import io.metastore.api.OpenOptions;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.core.task.Failures;
+import io.metastore.core.tls.TlsOptions;
+import io.metastore.core.tls.TrustOptions;
 import io.metastore.raft.InstalledEngines;
 import io.metastore.raft.Node;
 import io.metastore.raft.embedded.FrontEndProvider.FrontEnd;
@@ -90,7 +92,7 @@ record PlannedFrontEnd(FrontEndProvider provider, InetSocketAddress address) {
 
   /** Returns the URL for clients. */
   URI url(OpenOptions options) {
-    String scheme = options.member().tls().isPresent() ? "https" : "http";
+    String scheme = options.tls().isPresent() ? "https" : "http";
     String host = address.getHostString();
     return URI.create(
         scheme + "://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort());
@@ -101,8 +103,10 @@ record PlannedFrontEnd(FrontEndProvider provider, InetSocketAddress address) {
     return provider.serve(
         node,
         monitor,
-        new FrontEndProvider.Port(address, options.member().tls().map(NodeProvider::tls)),
-        options.member().elections().electionTimeout(),
+        new FrontEndProvider.Port(
+            address,
+            options.tls().map(source -> TlsOptions.of(source, TrustOptions.Verified.BOTH))),
+        options.electionTimeout(),
         options.requestTimeout());
   }
 }

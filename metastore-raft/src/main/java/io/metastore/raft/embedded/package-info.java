@@ -1,6 +1,6 @@
 /**
- * Embedded stores, which {@link io.metastore.api.Metastore#open} opens. Each consists of a node in
- * this JVM, the typed API over it, and a port for etcd's clients if the options have one.
+ * Embedded stores, which {@link io.metastore.api.EmbeddedSetup#open} opens. Each consists of a node
+ * in this JVM, the typed API over it, and a port for etcd's clients if the options have one.
  *
  * <p>Thread-safe. Opening and closing run on the caller's thread.
  *

@@ -1,6 +1,6 @@
 package io.metastore.raft.options;
 
-import io.metastore.api.OpenOptions.Elections;
+import io.metastore.api.OpenOptions;
 import io.metastore.api.memory.MemoryBudget;
 import java.time.Duration;
 
@@ -28,8 +28,8 @@ public record TuningOptions(
   /** The defaults, which are those of etcd as far as etcd has the option. */
   public static final TuningOptions DEFAULTS =
       new TuningOptions(
-          Elections.DEFAULT.heartbeatInterval(),
-          Elections.DEFAULT.electionTimeout(),
+          OpenOptions.HEARTBEAT_INTERVAL,
+          OpenOptions.ELECTION_TIMEOUT,
           Duration.ofMinutes(10),
           false,
           Duration.ofMinutes(5),

@@ -84,7 +84,7 @@ class EmbeddedNodeTest {
   @Test
   void aSoleMemberHasNoThreadsForWhatItDoesNotUse() throws Exception {
     Set<Thread> before = Thread.getAllStackTraces().keySet();
-    try (Metastore store = new NodeProvider().openWith(Metastore.inMemory())) {
+    try (Metastore store = new NodeProvider().open(Metastore.inMemory())) {
       Await.answer("a put", () -> store.put("k", "v"));
       List<String> names =
           Thread.getAllStackTraces().keySet().stream()

@@ -35,7 +35,7 @@ final class RepairedStoreIT {
 
   private Metastore open(String name) {
     return new NodeProvider()
-        .openWith(
+        .open(
             Metastore.embedded(temp.resolve(name))
                 .withStorage("rocksdb")
                 .asMember(name, founders, "test")

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.AccessControl;
 import io.metastore.api.Bytes;
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.KeyPermission;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
+import io.metastore.api.RemoteSetup;
 import io.metastore.api.Watch;
 import io.metastore.api.WatchOptions;
 import io.metastore.api.error.ErrorCode;
@@ -34,9 +34,9 @@ abstract class AccessControlContract {
   abstract Metastore store();
 
   /** Returns the options of a client without a user. */
-  abstract ConnectOptions anonymous();
+  abstract RemoteSetup anonymous();
 
-  final ConnectOptions root() {
+  final RemoteSetup root() {
     return anonymous().asUser("root", rootPassword);
   }
 
@@ -66,8 +66,8 @@ abstract class AccessControlContract {
   void clientWithAUserWorksBeforeAndAfterAuthenticationIsTurnedOn(@TempDir Path folder)
       throws Exception {
     assertTrue(access().isEnabled());
-    try (Metastore user = Metastore.connect(root());
-        Metastore nobody = Metastore.connect(anonymous())) {
+    try (Metastore user = root().connect();
+        Metastore nobody = anonymous().connect()) {
       access().disable();
       try {
         assertFalse(access().isEnabled());
@@ -88,13 +88,13 @@ abstract class AccessControlContract {
 
   @Test
   void storeGoesOnAfterItHasChangedItsOwnPassword() {
-    try (Metastore former = Metastore.connect(root())) {
+    try (Metastore former = root().connect()) {
       rootPassword = "zwölf Wörter";
       access().changePassword("root", rootPassword);
       store().put("/password", "changed");
       assertFails(ErrorCode.AUTH_FAILED, () -> former.get("/password"));
     }
-    try (Metastore next = Metastore.connect(root())) {
+    try (Metastore next = root().connect()) {
       assertTrue(next.get("/password").isPresent());
     }
   }
@@ -110,7 +110,7 @@ abstract class AccessControlContract {
     assertEquals(List.of("writer"), access().rolesOf("app"));
     assertTrue(access().roles().contains("writer"));
     assertFails(ErrorCode.USER_ALREADY_EXIST, () -> access().addUserWithoutPassword("app"));
-    try (Metastore app = Metastore.connect(anonymous().asUser("app", "secret"))) {
+    try (Metastore app = anonymous().asUser("app", "secret").connect()) {
       app.put("/app/", "first key");
       assertFails(ErrorCode.PERMISSION_DENIED, () -> app.put("/app0", "first key behind"));
       assertFails(ErrorCode.PERMISSION_DENIED, () -> app.get("/app/"));

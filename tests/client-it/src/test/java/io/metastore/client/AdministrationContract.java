@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.api.Administration;
 import io.metastore.api.Alarm;
 import io.metastore.api.ClusterMember;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.LeaderChange;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.StatusReport;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
@@ -49,7 +49,9 @@ abstract class AdministrationContract extends AccessControlContract {
 
   final URI freeUrl() {
     return URI.create(
-        anonymous().endpoints().getFirst().getScheme() + "://127.0.0.1:" + FreePorts.next());
+        anonymous().options().endpoints().getFirst().getScheme()
+            + "://127.0.0.1:"
+            + FreePorts.next());
   }
 
   private Administration admin() {
@@ -67,12 +69,12 @@ abstract class AdministrationContract extends AccessControlContract {
   @Test
   void learnerIsAddedMovedAndRemoved() {
     ClusterMember first = member(firstId());
-    assertEquals(anonymous().endpoints(), first.clientUrls());
+    assertEquals(anonymous().options().endpoints(), first.clientUrls());
     List<URI> urls = List.of(freeUrl());
     ClusterMember added = admin().addLearner(urls);
     long id = added.id();
     try {
-      assertEquals(new ClusterMember(id, "", urls, List.of(), true), added);
+      assertEquals(new ClusterMember(id, "", urls, List.of(), true, false), added);
       assertEquals(added, member(id));
       assertFails(ErrorCode.LEARNER_NOT_READY, () -> admin().promoteMember(id));
       assertFails(ErrorCode.BAD_LEADER_TRANSFEREE, () -> admin().moveLeader(id));
@@ -101,7 +103,8 @@ abstract class AdministrationContract extends AccessControlContract {
   @Test
   void alarmRefusesPutsUntilItIsDisarmed() throws IOException {
     Alarm alarm = new Alarm(firstId(), Alarm.Kind.NO_SPACE);
-    try (RemoteMember raiser = RemoteMember.open(root().endpoints().getFirst(), root())) {
+    try (RemoteMember raiser =
+        RemoteMember.open(root().options().endpoints().getFirst(), root().options())) {
       raiser.logIn();
       var unused =
           raiser.call(
@@ -111,7 +114,7 @@ abstract class AdministrationContract extends AccessControlContract {
                   .setMemberID(alarm.memberId())
                   .setAlarm(AlarmType.NOSPACE)
                   .build(),
-              root().requestTimeout());
+              root().options().requestTimeout());
     }
     assertEquals(List.of(alarm), admin().alarms());
     assertFails(ErrorCode.NO_SPACE, () -> store().put("/alarm", "raised"));
@@ -137,18 +140,18 @@ abstract class AdministrationContract extends AccessControlContract {
       assertEquals(List.of(file), files.toList());
     }
 
-    OpenOptions copy = Patient.inMemory().withDirectory(folder.resolve("copy"));
+    EmbeddedSetup copy = Patient.inMemory().withDirectory(folder.resolve("copy"));
     byte[] bytes = Files.readAllBytes(file);
     bytes[bytes.length / 2] ^= 1;
     Path damaged = Files.write(folder.resolve("damaged"), bytes);
-    assertThrows(RefusedException.class, () -> Administration.restoreSnapshot(damaged, copy));
-    assertThrows(RefusedException.class, () -> Administration.restoreSnapshot(absent, copy));
-    assertNames("directory", () -> Administration.restoreSnapshot(file, Patient.inMemory()));
-    assertNames("revisionBump", () -> Administration.restoreSnapshot(file, copy, -1));
+    assertThrows(RefusedException.class, () -> copy.restoreSnapshot(damaged));
+    assertThrows(RefusedException.class, () -> copy.restoreSnapshot(absent));
+    assertNames("directory", () -> Patient.inMemory().restoreSnapshot(file));
+    assertNames("revisionBump", () -> copy.restoreSnapshot(file, -1));
 
-    Administration.restoreSnapshot(file, copy, 1000);
-    assertThrows(RefusedException.class, () -> Administration.restoreSnapshot(file, copy));
-    try (Metastore restored = Metastore.open(copy)) {
+    copy.restoreSnapshot(file, 1000);
+    assertThrows(RefusedException.class, () -> copy.restoreSnapshot(file));
+    try (Metastore restored = copy.open()) {
       assertEquals("v", restored.get("/saved").orElseThrow().valueText());
       assertEquals(revision + 1000, restored.status().revision());
       assertTrue(restored.admin().access().isEnabled());

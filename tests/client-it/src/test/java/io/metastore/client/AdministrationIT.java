@@ -5,13 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.AccessControl;
-import io.metastore.api.Administration;
 import io.metastore.api.Bootstrap;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.KeyPermission;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
-import io.metastore.api.OpenOptions.Member;
 import io.metastore.api.StatusReport;
 import io.metastore.api.error.RefusedException;
 import io.metastore.testkit.Await;
@@ -43,12 +41,12 @@ final class AdministrationIT {
     return URI.create("http://127.0.0.1:" + FreePorts.next());
   }
 
-  private Metastore open(Member member) {
+  private Metastore open(EmbeddedSetup member) {
     opened.add(
-        Metastore.open(
-            OpenOptions.inMemory()
-                .asMember(member.withElections(Duration.ofMillis(50), Duration.ofMillis(500)))
-                .withRequestTimeout(Duration.ofSeconds(30))));
+        member
+            .withElections(Duration.ofMillis(50), Duration.ofMillis(500))
+            .withRequestTimeout(Duration.ofSeconds(30))
+            .open());
     return opened.getLast();
   }
 
@@ -66,8 +64,11 @@ final class AdministrationIT {
   void sameOptionsFoundAClusterAndTakeAnEmptyMemberBackAndOthersJoin() {
     URI first = free();
     Map<String, URI> urls = Map.of("a", first, "b", free(), "c", free());
-    Function<String, Member> same =
-        name -> Member.of(name, urls, "t").withBootstrap(new Bootstrap.FoundOrJoin());
+    Function<String, EmbeddedSetup> same =
+        name ->
+            Metastore.inMemory()
+                .asMember(name, urls, "t")
+                .withBootstrap(new Bootstrap.FoundOrJoin());
     Metastore a = open(same.apply("a"));
     open(same.apply("b"));
     Metastore c = open(same.apply("c"));
@@ -76,16 +77,16 @@ final class AdministrationIT {
     Metastore emptied = open(same.apply("c"));
     assertEquals("v", Await.answer("a get", () -> emptied.get("k")).orElseThrow().valueText());
 
-    Member stranger = Member.joining("d", free(), "other", first);
+    EmbeddedSetup stranger = Metastore.inMemory().asMember("d", free(), "other").joining(first);
     assertTrue(
         String.valueOf(assertThrows(RefusedException.class, () -> open(stranger)).getMessage())
             .contains("token"));
-    Member namesake = Member.joining("b", free(), "t", first);
+    EmbeddedSetup namesake = Metastore.inMemory().asMember("b", free(), "t").joining(first);
     assertTrue(
         String.valueOf(assertThrows(RefusedException.class, () -> open(namesake)).getMessage())
             .contains("the name b"));
 
-    Metastore d = open(Member.joining("d", free(), "t", first));
+    Metastore d = open(Metastore.inMemory().asMember("d", free(), "t").joining(first));
     awaitVoters(a, 4);
     assertEquals(
         "v", Await.answer("a get", () -> d.async().get("k").join()).orElseThrow().valueText());
@@ -129,12 +130,13 @@ final class AdministrationIT {
   @Test
   void usersAndSnapshotsWorkEmbeddedAndRemote(@TempDir Path folder) throws Exception {
     Metastore embedded =
-        Metastore.open(
-            OpenOptions.inMemory()
-                .servingClients(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .withRequestTimeout(Duration.ofSeconds(30)));
+        Metastore.inMemory()
+            .servingClients(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .withRequestTimeout(Duration.ofSeconds(30))
+            .open();
     Metastore remote =
-        Metastore.connect(embedded.endpoints().getFirst().toString())
+        Metastore.remote(embedded.endpoints().getFirst().toString())
+            .connect()
             .withTimeout(Duration.ofSeconds(30));
     opened.addAll(List.of(remote, embedded));
     for (Metastore store : List.of(remote, embedded)) {
@@ -151,9 +153,9 @@ final class AdministrationIT {
           store.admin().memberStatuses().firstEntry().getValue() instanceof StatusReport.Answered);
       Path file = folder.resolve(name + ".snapshot");
       store.admin().saveSnapshot(file);
-      OpenOptions copy = Patient.inMemory().withDirectory(folder.resolve(name));
-      Administration.restoreSnapshot(file, copy);
-      try (Metastore restored = Metastore.open(copy)) {
+      EmbeddedSetup copy = Patient.inMemory().withDirectory(folder.resolve(name));
+      copy.restoreSnapshot(file);
+      try (Metastore restored = copy.open()) {
         assertEquals("v", restored.get("k").orElseThrow().valueText());
       }
     }

@@ -192,7 +192,7 @@ final class BuilderIT {
   @Test
   void chosenLimitOfTheHistoryDoesNotWait() {
     Duration period = Duration.ofSeconds(3);
-    assertTrue(at("a").hasDefaultHistory());
+    assertTrue(at("a").options().defaultHistory());
     // Each attempt has a new limit, for less than a period.
     Await.until(
         "a compaction",

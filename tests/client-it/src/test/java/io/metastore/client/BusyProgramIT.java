@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Lock;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.PrefixCache;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.ShortJvm;
@@ -73,7 +72,7 @@ final class BusyProgramIT {
       Thread unused = Thread.ofVirtual().start(Job::new);
       TAKEN.await();
       long began = System.nanoTime();
-      Metastore remote = Metastore.connect(Patient.to(arguments[0]));
+      Metastore remote = Patient.to(arguments[0]).connect();
       Map<String, URI> peers = Map.of("a", peerUrl(), "b", peerUrl());
       List<Metastore> stores = List.of(remote, open("a", peers), open("b", peers));
       stores.forEach(store -> Await.answer("a put", () -> store.put("/ready", "")));
@@ -111,8 +110,7 @@ final class BusyProgramIT {
     }
 
     private static Metastore open(String name, Map<String, URI> peers) {
-      return Metastore.open(
-          Patient.inMemory().asMember(OpenOptions.Member.of(name, peers, "test")));
+      return Patient.inMemory().asMember(name, peers, "test").open();
     }
   }
 

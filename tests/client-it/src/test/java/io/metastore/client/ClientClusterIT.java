@@ -4,13 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.AccessControl;
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.Keys;
 import io.metastore.api.Lease;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
-import io.metastore.api.OpenOptions.Member;
 import io.metastore.api.Range;
+import io.metastore.api.RemoteSetup;
 import io.metastore.api.Watch;
 import io.metastore.api.WatchOptions;
 import io.metastore.api.error.UnavailableException;
@@ -58,21 +56,21 @@ final class ClientClusterIT {
   private void open(String name) {
     members.put(
         name,
-        Metastore.open(
-            OpenOptions.at(directory.resolve(name))
-                .withStorage("memory")
-                .asMember(Member.of(name, peers, "test"))
-                .servingClients(
-                    new InetSocketAddress(
-                        InetAddress.getLoopbackAddress(), clientPorts.getOrDefault(name, 0)))));
+        Metastore.embedded(directory.resolve(name))
+            .withStorage("memory")
+            .asMember(name, peers, "test")
+            .servingClients(
+                new InetSocketAddress(
+                    InetAddress.getLoopbackAddress(), clientPorts.getOrDefault(name, 0)))
+            .open());
   }
 
   private Metastore member(String name) {
     return Objects.requireNonNull(members.get(name), name);
   }
 
-  private ConnectOptions allMembers() {
-    return ConnectOptions.to(
+  private RemoteSetup allMembers() {
+    return Metastore.remote(
         members.values().stream()
             .flatMap(member -> member.endpoints().stream())
             .map(URI::toString)
@@ -98,7 +96,7 @@ final class ClientClusterIT {
     for (String name : new String[] {"m2", "m3"}) {
       assertEquals("1", Await.answer(name, () -> member(name).get("/a")).orElseThrow().valueText());
     }
-    try (Metastore client = Metastore.connect(allMembers());
+    try (Metastore client = allMembers().connect();
         Watch watch = client.watch(WatchOptions.of(Keys.prefix("/w/")).from(1))) {
       putUntilAcknowledged(client, "/w/0", "");
       assertEquals("/w/0", watch.next().key().utf8());
@@ -133,7 +131,7 @@ final class ClientClusterIT {
           access.enable();
           return true;
         });
-    try (Metastore client = Metastore.connect(allMembers().asUser("root", "secret"));
+    try (Metastore client = allMembers().asUser("root", "secret").connect();
         Lease lease = Await.answer("a lease", () -> client.lease(Duration.ofHours(1)));
         Watch watch = client.watch(WatchOptions.of(Keys.one("/a")).from(1))) {
       long first = watch.next().revision();

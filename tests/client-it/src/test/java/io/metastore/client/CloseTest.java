@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.error.MetastoreException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,10 +39,10 @@ final class CloseTest {
   @Test
   void callsDuringCloseFailWithMetastoreException() throws Exception {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    try (Metastore server = Metastore.open(OpenOptions.inMemory().servingClients(any));
+    try (Metastore server = Metastore.inMemory().servingClients(any).open();
         ExecutorService users = Executors.newCachedThreadPool()) {
       for (int round = 0; round < ROUNDS; round++) {
-        Metastore store = Metastore.connect(server.endpoints().getFirst().toString());
+        Metastore store = Metastore.remote(server.endpoints().getFirst().toString()).connect();
         List<Runnable> uses =
             List.of(
                 () -> store.put("a", "b"),

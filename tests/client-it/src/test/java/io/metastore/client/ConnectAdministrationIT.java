@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Administration;
 import io.metastore.api.ClusterMember;
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
+import io.metastore.api.RemoteSetup;
+import io.metastore.api.TlsSource;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import java.net.URI;
@@ -24,16 +24,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Contract of the administration on our servers, with TLS and client certificates. */
 final class ConnectAdministrationIT extends AdministrationContract {
-  private OpenOptions.Tls tls;
+  private TlsSource tls;
   private Metastore server;
   private Metastore connected;
 
   @BeforeAll
   void start(@TempDir Path folder) throws Exception {
     Certificate own = Certificate.make(folder, "everybody");
-    tls = new OpenOptions.Tls(own.certificate(), own.key(), own.certificate());
+    tls = TlsSource.ofPem(own.certificate(), own.key(), own.certificate());
     server = open(founder("https").withTls(tls));
-    connected = Metastore.connect(root());
+    connected = root().connect();
     enableAuthentication();
   }
 
@@ -49,10 +49,8 @@ final class ConnectAdministrationIT extends AdministrationContract {
   }
 
   @Override
-  ConnectOptions anonymous() {
-    return Patient.to(server.endpoints().getFirst().toString())
-        .trusting(tls.authorities())
-        .identifiedBy(tls.certificate(), tls.key());
+  RemoteSetup anonymous() {
+    return Patient.to(server.endpoints().getFirst().toString()).withTls(tls);
   }
 
   @Override

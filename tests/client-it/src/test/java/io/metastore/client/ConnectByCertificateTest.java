@@ -7,8 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
+import io.metastore.api.RemoteSetup;
+import io.metastore.api.TlsSource;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.app.config.ServerConfig;
@@ -175,16 +176,16 @@ final class ConnectByCertificateTest {
     return start("https", flags.toArray(String[]::new));
   }
 
-  private static void assertServed(ConnectOptions options) {
-    try (Metastore store = Metastore.connect(options.withRequestTimeout(PATIENCE))) {
+  private static void assertServed(RemoteSetup options) {
+    try (Metastore store = options.withRequestTimeout(PATIENCE).connect()) {
       store.put("/a", "1");
       assertEquals("1", store.get("/a").orElseThrow().valueText());
     }
   }
 
   /** Waits until the error of a call has the reason. */
-  private static void assertRefused(String reason, ConnectOptions options) {
-    try (Metastore store = Metastore.connect(options.withRequestTimeout(ATTEMPT))) {
+  private static void assertRefused(String reason, RemoteSetup options) {
+    try (Metastore store = options.withRequestTimeout(ATTEMPT).connect()) {
       Await.until(
           "the client says: " + reason,
           () -> {
@@ -209,8 +210,9 @@ final class ConnectByCertificateTest {
                     DynamicTest.dynamicTest(
                         shown.toString(),
                         () -> {
-                          ConnectOptions options =
-                              ConnectOptions.to(start(server(shown))).trusting(trusted);
+                          RemoteSetup options =
+                              Metastore.remote(start(server(shown)))
+                                  .withTls(TlsSource.trustingPem(trusted));
                           if (shown.refusedServer.isEmpty()) {
                             assertServed(options);
                           } else {
@@ -224,14 +226,14 @@ final class ConnectByCertificateTest {
                   String url = start("https", "auto-tls=true");
                   Path made =
                       folder.resolve("data" + (SERVERS.size() - 1) + "/fixtures/client/cert.pem");
-                  assertServed(ConnectOptions.to(url).trusting(made));
+                  assertServed(Metastore.remote(url).withTls(TlsSource.trustingPem(made)));
                 }),
             DynamicTest.dynamicTest(
                 "no TLS",
                 () ->
                     assertRefused(
                         "not an SSL/TLS record",
-                        ConnectOptions.to(start("http")).trusting(trusted)))));
+                        Metastore.remote(start("http")).withTls(TlsSource.trustingPem(trusted))))));
   }
 
   @TestFactory
@@ -255,7 +257,7 @@ final class ConnectByCertificateTest {
             "client-crl-file=" + revocations,
             "client-cert-allowed-cn=right",
             "client-cert-allowed-hostname=" + HERE);
-    ConnectOptions options = ConnectOptions.to(url).trusting(trusted);
+    RemoteSetup options = Metastore.remote(url).withTls(TlsSource.trustingPem(trusted));
     return Stream.concat(
         clients.entrySet().stream()
             .map(
@@ -265,8 +267,11 @@ final class ConnectByCertificateTest {
                         () ->
                             assertClient(
                                 client.getKey().refusedClient,
-                                options.identifiedBy(
-                                    client.getValue().certificate(), client.getValue().key())))),
+                                options.withTls(
+                                    TlsSource.ofPem(
+                                        client.getValue().certificate(),
+                                        client.getValue().key(),
+                                        trusted))))),
         Stream.of(
             DynamicTest.dynamicTest(
                 "no certificate", () -> assertClient("Empty client certificate", options))));
@@ -293,10 +298,11 @@ final class ConnectByCertificateTest {
   }
 
   private static void assertUnusable(String reason, KeyFiles files) {
-    ConnectOptions options =
-        ConnectOptions.to("https://" + HERE + ":1").identifiedBy(files.certificate(), files.key());
+    RemoteSetup options =
+        Metastore.remote("https://" + HERE + ":1")
+            .withTls(TlsSource.ofPem(files.certificate(), files.key()));
     RefusedException refused =
-        assertThrows(RefusedException.class, () -> Metastore.connect(options).close());
+        assertThrows(RefusedException.class, () -> options.connect().close());
     assertTrue(String.valueOf(refused.getMessage()).startsWith(reason), refused::toString);
   }
 
@@ -305,7 +311,7 @@ final class ConnectByCertificateTest {
    *
    * @param refusal reason in the server's log; empty if the client is served
    */
-  private static void assertClient(String refusal, ConnectOptions options) {
+  private static void assertClient(String refusal, RemoteSetup options) {
     if (refusal.isEmpty()) {
       assertServed(options);
       return;

@@ -22,7 +22,7 @@ final class ConnectEtcdTest extends RecipeContract {
   static void start() throws IOException {
     Installed.require(Etcd.EXECUTABLE, "etcd-server");
     etcd = Optional.of(Etcd.start(directory));
-    connected = Optional.of(Metastore.connect(Patient.to(etcd.get().endpoint())));
+    connected = Optional.of(Patient.to(etcd.get().endpoint()).connect());
   }
 
   @AfterAll
@@ -38,6 +38,6 @@ final class ConnectEtcdTest extends RecipeContract {
 
   @Override
   Metastore openAnother() {
-    return Metastore.connect(Patient.to(etcd.orElseThrow().endpoint()));
+    return Patient.to(etcd.orElseThrow().endpoint()).connect();
   }
 }

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.api.ConnectOptions;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Keys;
 import io.metastore.api.Lease;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
+import io.metastore.api.RemoteSetup;
 import io.metastore.api.Watch;
 import io.metastore.api.WatchOptions;
 import io.metastore.api.WatchOutcome;
@@ -46,8 +46,7 @@ final class ConnectFailuresTest {
   private static final Duration ENDLESS = Duration.ofMinutes(10);
 
   private static Metastore connect(int port) {
-    return Metastore.connect(
-        ConnectOptions.to("http://127.0.0.1:" + port).withRequestTimeout(SHORT));
+    return Metastore.remote("http://127.0.0.1:" + port).withRequestTimeout(SHORT).connect();
   }
 
   @Test
@@ -60,10 +59,10 @@ final class ConnectFailuresTest {
 
   @Test
   void viewHasItsOwnTimeout() throws Exception {
-    ConnectOptions patient =
-        ConnectOptions.to("http://127.0.0.1:" + FreePorts.next()).withRequestTimeout(ENDLESS);
+    RemoteSetup patient =
+        Metastore.remote("http://127.0.0.1:" + FreePorts.next()).withRequestTimeout(ENDLESS);
     // With the store's timeout the call would outlast the timeout of this test.
-    try (Metastore store = Metastore.connect(patient)) {
+    try (Metastore store = patient.connect()) {
       assertThrows(UnavailableException.class, () -> store.withTimeout(SHORT).get("/a"));
       assertThrows(IllegalArgumentException.class, () -> store.withTimeout(Duration.ZERO));
     }
@@ -108,8 +107,9 @@ final class ConnectFailuresTest {
   @Test
   void closeFailsWaitingCalls() throws Exception {
     Metastore store =
-        Metastore.connect(
-            ConnectOptions.to("http://127.0.0.1:" + FreePorts.next()).withRequestTimeout(ENDLESS));
+        Metastore.remote("http://127.0.0.1:" + FreePorts.next())
+            .withRequestTimeout(ENDLESS)
+            .connect();
     CompletableFuture<Throwable> failure = new CompletableFuture<>();
     Thread reader =
         Thread.ofVirtual()
@@ -130,21 +130,21 @@ final class ConnectFailuresTest {
 
   @Test
   void watchSurvivesAbsentServersAndEndsWhenItsUserIsRefused(@TempDir Path data) throws Exception {
-    OpenOptions guarded = Patient.inMemory().withDirectory(data);
-    try (Metastore server = Metastore.open(guarded)) {
+    EmbeddedSetup guarded = Patient.inMemory().withDirectory(data);
+    try (Metastore server = guarded.open()) {
       server.admin().access().addUserWithoutPassword("root");
       server.admin().access().grantRole("root", "root");
       server.admin().access().enable();
     }
     int port = FreePorts.next();
-    ConnectOptions options = ConnectOptions.to("http://127.0.0.1:" + port).asUser("me", "secret");
-    try (Metastore store = Metastore.connect(options);
+    RemoteSetup options = Metastore.remote("http://127.0.0.1:" + port).asUser("me", "secret");
+    try (Metastore store = options.connect();
         Watch watch = store.watch(WatchOptions.of(Keys.all()).from(1))) {
       // Longer than the timeout of a request for a token.
       assertEquals(Optional.empty(), watch.poll(Duration.ofSeconds(6)));
       assertEquals(Optional.empty(), watch.outcome());
       InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-      try (Metastore server = Metastore.open(guarded.servingClients(address))) {
+      try (Metastore server = guarded.servingClients(address).open()) {
         assertEquals(1, server.endpoints().size());
         assertFalse(watch.hasNext());
         WatchOutcome.Failed failed =

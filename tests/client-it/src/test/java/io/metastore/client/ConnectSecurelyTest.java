@@ -5,9 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
+import io.metastore.api.RemoteSetup;
+import io.metastore.api.TlsSource;
 import io.metastore.api.Watch;
 import io.metastore.api.WatchOptions;
 import io.metastore.api.error.ErrorCode;
@@ -78,8 +79,8 @@ final class ConnectSecurelyTest {
     }
   }
 
-  private static ErrorCode refusal(ConnectOptions options) {
-    try (Metastore store = Metastore.connect(options)) {
+  private static ErrorCode refusal(RemoteSetup options) {
+    try (Metastore store = options.connect()) {
       return assertThrows(RefusedException.class, () -> store.put("/a", "1")).code();
     }
   }
@@ -91,14 +92,13 @@ final class ConnectSecurelyTest {
     Certificate server = Certificate.make(folder, "server");
     Certificate client = Certificate.make(folder, "client");
     String url = "https://127.0.0.1:" + FreePorts.next();
-    ConnectOptions unknown =
+    RemoteSetup unknown =
         Patient.to(url)
-            .trusting(server.certificate())
-            .identifiedBy(client.certificate(), client.key());
-    ConnectOptions root = unknown.asUser("root", "secret");
-    try (Metastore store = Metastore.connect(root)) {
+            .withTls(TlsSource.ofPem(client.certificate(), client.key(), server.certificate()));
+    RemoteSetup root = unknown.asUser("root", "secret");
+    try (Metastore store = root.connect()) {
       try (Etcd etcd = start(url, server, client)) {
-        try (Metastore early = Metastore.connect(unknown)) {
+        try (Metastore early = unknown.connect()) {
           early.put("/before", "auth");
         }
         etcdctl(etcd, server, client, "user", "add", "root:secret");
@@ -114,10 +114,10 @@ final class ConnectSecurelyTest {
         // Without a user, etcd uses the name in the certificate as the user.
         assertEquals(ErrorCode.PERMISSION_DENIED, refusal(unknown));
 
-        ConnectOptions stranger = ConnectOptions.to(url).withRequestTimeout(Duration.ofMillis(500));
-        for (ConnectOptions untrusted :
-            List.of(stranger, stranger.trusting(server.certificate()))) {
-          try (Metastore refused = Metastore.connect(untrusted)) {
+        RemoteSetup stranger = Metastore.remote(url).withRequestTimeout(Duration.ofMillis(500));
+        for (RemoteSetup untrusted :
+            List.of(stranger, stranger.withTls(TlsSource.trustingPem(server.certificate())))) {
+          try (Metastore refused = untrusted.connect()) {
             assertThrows(UnavailableException.class, () -> refused.get("/a"));
           }
         }
@@ -137,7 +137,7 @@ final class ConnectSecurelyTest {
 
   @Test
   void passwordIsNotInTheOptionsText() {
-    ConnectOptions options = ConnectOptions.to("http://127.0.0.1:1").asUser("me", "secret");
+    RemoteSetup options = Metastore.remote("http://127.0.0.1:1").asUser("me", "secret");
     assertFalse(options.toString().contains("secret"), options.toString());
     assertTrue(options.toString().contains("me"), options.toString());
   }
@@ -146,14 +146,15 @@ final class ConnectSecurelyTest {
   void contradictoryOptionsAreRefused() {
     assertThrows(
         IllegalArgumentException.class,
-        () -> ConnectOptions.to("http://127.0.0.1:1", "https://127.0.0.1:2"));
+        () -> Metastore.remote("http://127.0.0.1:1", "https://127.0.0.1:2"));
     Path file = folder.resolve("ca.crt");
     assertThrows(
         IllegalArgumentException.class,
-        () -> ConnectOptions.to("http://127.0.0.1:1").trusting(file));
-    ConnectOptions missing = ConnectOptions.to("https://127.0.0.1:1").trusting(file);
+        () -> Metastore.remote("http://127.0.0.1:1").withTls(TlsSource.trustingPem(file)));
+    RemoteSetup missing =
+        Metastore.remote("https://127.0.0.1:1").withTls(TlsSource.trustingPem(file));
     RefusedException refused =
-        assertThrows(RefusedException.class, () -> Metastore.connect(missing).close());
+        assertThrows(RefusedException.class, () -> missing.connect().close());
     assertTrue(String.valueOf(refused.getMessage()).contains("ca.crt"), refused::toString);
   }
 }

@@ -9,7 +9,6 @@ import io.metastore.api.ConnectOptions;
 import io.metastore.api.ConnectOptions.User;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
-import io.metastore.api.RemoteProvider;
 import io.metastore.api.RemoteSetup;
 import io.metastore.api.Watch;
 import io.metastore.api.WatchOptions;
@@ -31,7 +30,7 @@ final class CredentialsTest {
     AtomicReference<User> user = new AtomicReference<>();
     try (Metastore server = Patient.openServer();
         Metastore store =
-            RemoteSetup.of(Patient.to(server.endpoints().getFirst().toString()))
+            Patient.to(server.endpoints().getFirst().toString())
                 .withCredentials(user::get)
                 .connect()) {
       AccessControl access = server.admin().access();
@@ -65,10 +64,10 @@ final class CredentialsTest {
   void connectionAfterAnErrorKnowsAChangedPassword() {
     try (Metastore server = Patient.openServer()) {
       ConnectOptions options =
-          Patient.to(server.endpoints().getFirst().toString()).asUser("root", "old");
+          ConnectOptions.to(server.endpoints().getFirst().toString()).asUser("root", "old");
       try (ClusterConnection first = new ClusterConnection(options)) {
         first.session().orElseThrow().passwordChanged("root", "new");
-        try (ClusterConnection next = new ClusterConnection(RemoteSetup.of(options), first)) {
+        try (ClusterConnection next = new ClusterConnection(options, first)) {
           assertEquals("new", next.session().orElseThrow().user().password());
         }
       }
@@ -77,15 +76,9 @@ final class CredentialsTest {
 
   @Test
   void supplierIsNeverIgnored() {
-    ConnectOptions options = ConnectOptions.to("http://127.0.0.1:1");
+    RemoteSetup options = Metastore.remote("http://127.0.0.1:1");
     User user = new User("a", "b");
-    RemoteSetup withUser = RemoteSetup.of(options.asUser("a", "b"));
+    RemoteSetup withUser = options.asUser("a", "b");
     assertThrows(IllegalArgumentException.class, () -> withUser.withCredentials(() -> user));
-    RemoteProvider older =
-        any -> {
-          throw new AssertionError("connected without the supplier");
-        };
-    RemoteSetup setup = RemoteSetup.of(options).withCredentials(() -> user);
-    assertThrows(RefusedException.class, () -> older.connectWith(setup));
   }
 }

@@ -36,8 +36,7 @@ final class CutOffTest {
   void clientKnowsOfItsLossesInTimeAndRecovers() throws Exception {
     try (Metastore server = Patient.openServer();
         Link link = Link.open(local(0), local(server.endpoints().getFirst().getPort()));
-        Metastore client =
-            Metastore.connect(Patient.to("http://127.0.0.1:" + link.address().getPort()));
+        Metastore client = Patient.to("http://127.0.0.1:" + link.address().getPort()).connect();
         PrefixCache cache = Await.answer("a cache", () -> client.cache(Keys.prefix("/c/"), TTL));
         InstanceRegistry.Registration me =
             Await.answer("an id", () -> client.registry("/all").withTtl(TTL).register("me", "x"));

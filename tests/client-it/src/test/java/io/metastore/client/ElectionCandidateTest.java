@@ -181,7 +181,8 @@ final class ElectionCandidateTest {
             Link.open(
                 new InetSocketAddress(local, 0),
                 new InetSocketAddress(local, store.endpoints().getFirst().getPort()));
-        Metastore client = Metastore.connect("http://127.0.0.1:" + link.address().getPort())) {
+        Metastore client =
+            Metastore.remote("http://127.0.0.1:" + link.address().getPort()).connect()) {
       Election.Leadership other = election.campaign("other");
       ElectionCandidate waiter =
           join(client.election("/leader").withTtl(Duration.ofSeconds(2)), "a");

@@ -50,7 +50,7 @@ final class ElectionTest {
 
   @BeforeEach
   void open() {
-    store = Metastore.open(Patient.inMemory());
+    store = Patient.inMemory().open();
   }
 
   @AfterEach

@@ -6,11 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Bootstrap;
 import io.metastore.api.ClusterMember;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Keys;
 import io.metastore.api.Lock;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
-import io.metastore.api.OpenOptions.Member;
 import io.metastore.api.Range;
 import io.metastore.api.Watch;
 import io.metastore.api.WatchOptions;
@@ -35,20 +34,22 @@ final class EmbeddedReplicaIT {
   private final URI replicaUrl = URI.create("http://127.0.0.1:" + FreePorts.next());
   @TempDir private Path folder;
 
-  private Metastore open(Member member) {
-    return Metastore.open(
-        OpenOptions.at(folder.resolve(member.name()))
-            .asMember(member)
-            .withRequestTimeout(PATIENCE));
+  private Metastore open(EmbeddedSetup member) {
+    return member
+        .withStorage("rocksdb")
+        .withDirectory(folder.resolve(member.options().name()))
+        .withRequestTimeout(PATIENCE)
+        .open();
   }
 
   private Metastore voter() {
-    return open(Member.of("v", Map.of("v", voterUrl), "test"));
+    return open(Metastore.inMemory().asMember("v", Map.of("v", voterUrl), "test"));
   }
 
   private Metastore replica() {
     return open(
-        Member.of("r", Map.of("r", replicaUrl), "test")
+        Metastore.inMemory()
+            .asMember("r", Map.of("r", replicaUrl), "test")
             .withBootstrap(Bootstrap.Join.asReplica(List.of(voterUrl))));
   }
 

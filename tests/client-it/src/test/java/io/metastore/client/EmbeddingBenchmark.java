@@ -1,8 +1,8 @@
 package io.metastore.client;
 
 import io.metastore.api.Bytes;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -45,12 +45,12 @@ final class EmbeddingBenchmark {
   }
 
   private static void measure(String engine, Path directory) throws Exception {
-    OpenOptions options =
-        OpenOptions.at(directory)
+    EmbeddedSetup options =
+        Metastore.embedded(directory)
             .withStorage(engine)
             .servingClients(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    try (Metastore embedded = Metastore.open(options);
-        Metastore remote = Metastore.connect(embedded.endpoints().getFirst().toString())) {
+    try (Metastore embedded = options.open();
+        Metastore remote = Metastore.remote(embedded.endpoints().getFirst().toString()).connect()) {
       for (int i = 0; i < KEYS; i++) {
         embedded.put(key(i), VALUE);
       }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.storage.StorageEngineProvider;
 import java.net.URL;
@@ -29,7 +28,7 @@ final class EngineDiscoveryTest {
   }
 
   private static void assertWorks() {
-    try (Metastore store = Metastore.open(Patient.inMemory())) {
+    try (Metastore store = Patient.inMemory().open()) {
       store.put("/a", "1");
       assertEquals("1", store.get("/a").orElseThrow().valueText());
     }
@@ -53,8 +52,7 @@ final class EngineDiscoveryTest {
       assertWorks();
       RefusedException refused =
           assertThrows(
-              RefusedException.class,
-              () -> Metastore.open(OpenOptions.inMemory().withStorage("papyrus")));
+              RefusedException.class, () -> Metastore.inMemory().withStorage("papyrus").open());
       String message = String.valueOf(refused.getMessage());
       assertTrue(message.contains("memory (built in)"), message);
       assertTrue(message.contains("is ignored") && message.contains("NotThereProvider"), message);

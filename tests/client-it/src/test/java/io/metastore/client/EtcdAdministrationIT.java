@@ -1,8 +1,8 @@
 package io.metastore.client;
 
 import io.metastore.api.ClusterMember;
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
+import io.metastore.api.RemoteSetup;
 import io.metastore.testkit.Etcd;
 import io.metastore.testkit.Installed;
 import java.io.IOException;
@@ -23,7 +23,7 @@ final class EtcdAdministrationIT extends AdministrationContract {
   void start() throws IOException {
     Installed.require(Etcd.EXECUTABLE, "etcd-server");
     etcd = Optional.of(Etcd.start(directory));
-    connected = Optional.of(Metastore.connect(root()));
+    connected = Optional.of(root().connect());
     enableAuthentication();
   }
 
@@ -39,7 +39,7 @@ final class EtcdAdministrationIT extends AdministrationContract {
   }
 
   @Override
-  ConnectOptions anonymous() {
+  RemoteSetup anonymous() {
     return Patient.to(etcd.orElseThrow().endpoint());
   }
 

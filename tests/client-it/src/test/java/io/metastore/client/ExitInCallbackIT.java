@@ -68,7 +68,7 @@ final class ExitInCallbackIT {
     private ExitWithMonitor() {}
 
     public static synchronized void main(String[] arguments) throws InterruptedException {
-      Metastore store = Metastore.connect(Patient.to(arguments[0]));
+      Metastore store = Patient.to(arguments[0]).connect();
       CountDownLatch elected = new CountDownLatch(1);
       ElectionCandidate candidate =
           store
@@ -90,7 +90,7 @@ final class ExitInCallbackIT {
 
     public static void main(String[] arguments) throws InterruptedException {
       String way = arguments[1];
-      Metastore store = Metastore.connect(Patient.to(arguments[0]));
+      Metastore store = Patient.to(arguments[0]).connect();
       CompletableFuture<Void> hooked = new CompletableFuture<>();
       ElectionCandidate candidate =
           store

@@ -58,9 +58,7 @@ final class ExitInListenerIT {
 
     public static void main(String[] arguments) {
       Metastore store =
-          arguments[0].isEmpty()
-              ? Metastore.open(Patient.inMemory())
-              : Metastore.connect(Patient.to(arguments[0]));
+          arguments[0].isEmpty() ? Patient.inMemory().open() : Patient.to(arguments[0]).connect();
       List<Runnable> closes = new ArrayList<>();
       closes.add(store.watch(Keys.prefix("/changed"), event -> exit())::close);
       PrefixCache cache = store.cache("/changed");

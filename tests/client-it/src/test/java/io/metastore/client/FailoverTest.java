@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.Range;
@@ -61,7 +60,7 @@ final class FailoverTest {
   }
 
   private static Metastore connect(String... urls) {
-    return Metastore.connect(ConnectOptions.to(urls).withRequestTimeout(Duration.ofMinutes(1)));
+    return Metastore.remote(urls).withRequestTimeout(Duration.ofMinutes(1)).connect();
   }
 
   private FakeMember current() {
@@ -204,10 +203,10 @@ final class FailoverTest {
     try (FakeMember lonely = new FakeMember(0);
         Warnings warnings = new Warnings();
         Metastore client =
-            Metastore.connect(
-                ConnectOptions.to(lonely.url())
-                    .followingMembers()
-                    .withRequestTimeout(Duration.ofMillis(1)))) {
+            Metastore.remote(lonely.url())
+                .followingMembers()
+                .withRequestTimeout(Duration.ofMillis(1))
+                .connect()) {
       lonely.state = FakeMember.State.WITHOUT_LEADER;
       if (watching) {
         var unused = client.watch(WatchOptions.of(Keys.all()).from(1));

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.RemoteSetup;
@@ -52,7 +51,7 @@ final class FollowingMembersTest {
     started.forEach(member -> member.advertised = List.of(urls));
   }
 
-  private static ConnectOptions following(FakeMember first) {
+  private static RemoteSetup following(FakeMember first) {
     return Patient.to(first.url()).followingMembers();
   }
 
@@ -70,7 +69,7 @@ final class FollowingMembersTest {
     old.token = "old";
     next.token = "new";
     advertise(old.url());
-    try (Metastore store = Metastore.connect(following(old).asUser("root", "pw"));
+    try (Metastore store = following(old).asUser("root", "pw").connect();
         Watch watch = store.watch(Keys.all())) {
       advertise(old.url(), next.url());
       awaitEndpoints(store, old, next);
@@ -90,7 +89,7 @@ final class FollowingMembersTest {
     FakeMember given = start(1);
     FakeMember other = start(1);
     advertise(given.url(), other.url());
-    try (Metastore store = Metastore.connect(following(given))) {
+    try (Metastore store = following(given).connect()) {
       awaitEndpoints(store, given, other);
       advertise(other.url());
       awaitEndpoints(store, other);
@@ -112,7 +111,7 @@ final class FollowingMembersTest {
     FakeMember other = start(1);
     advertise(given.url(), other.url());
     try (Warnings warnings = new Warnings();
-        Metastore store = Metastore.connect(following(given))) {
+        Metastore store = following(given).connect()) {
       awaitEndpoints(store, given, other);
       advertise(other.url());
       awaitEndpoints(store, other);
@@ -151,11 +150,11 @@ final class FollowingMembersTest {
     advertise(voter.url(), otherVoter.url());
     List<Member> replicas = List.of(replica(2, replica), replica(4, otherReplica));
     started.forEach(member -> member.replicas = replicas);
-    try (Metastore ofVoter = Metastore.connect(following(voter));
-        Metastore ofReplica = Metastore.connect(following(replica));
-        Metastore ofBalancer = Metastore.connect(following(balancer));
+    try (Metastore ofVoter = following(voter).connect();
+        Metastore ofReplica = following(replica).connect();
+        Metastore ofBalancer = following(balancer).connect();
         Metastore ofBoth =
-            Metastore.connect(ConnectOptions.to(voter.url(), replica.url()).followingMembers())) {
+            Metastore.remote(voter.url(), replica.url()).followingMembers().connect()) {
       awaitEndpoints(ofBoth, voter, otherVoter, replica, otherReplica);
       awaitEndpoints(ofVoter, voter, otherVoter);
       awaitEndpoints(ofReplica, replica, otherReplica);
@@ -168,7 +167,7 @@ final class FollowingMembersTest {
     FakeMember balancer = start(1);
     FakeMember member = start(1);
     advertise(member.url(), "unix:///socket", "https://127.0.0.1:1", "no URL");
-    try (Metastore store = Metastore.connect(following(balancer))) {
+    try (Metastore store = following(balancer).connect()) {
       awaitEndpoints(store, balancer, member);
       balancer.state = FakeMember.State.FROZEN;
       assertEquals(1, store.status().member().id());
@@ -184,7 +183,7 @@ final class FollowingMembersTest {
     FakeMember own = start(1);
     FakeMember foreign = start(2);
     advertise(own.url(), foreign.url());
-    try (Metastore store = Metastore.connect(following(own).asUser("root", "pw"))) {
+    try (Metastore store = following(own).asUser("root", "pw").connect()) {
       Await.until("the URL is probed", () -> foreign.count(AuthStatusRequest.class) > 0);
       URI given = URI.create(own.url());
       own.close();
@@ -203,7 +202,7 @@ final class FollowingMembersTest {
     FakeMember given = start(1);
     FakeMember other = start(1);
     advertise(other.url());
-    try (Metastore store = Metastore.connect(given.url(), given.url())) {
+    try (Metastore store = Metastore.remote(given.url(), given.url()).connect()) {
       Await.answer("a get", () -> store.get("k"));
       Await.until("a second search", () -> given.count(MemberListRequest.class) > 1);
       assertEquals(List.of(), List.copyOf(other.accepted));
@@ -216,7 +215,7 @@ final class FollowingMembersTest {
     FakeMember old = start(1);
     FakeMember next = start(1);
     advertise(old.url(), next.url());
-    try (ConnectionGuard guard = new ConnectionGuard(RemoteSetup.of(following(old)))) {
+    try (ConnectionGuard guard = new ConnectionGuard(following(old).options())) {
       ClusterConnection first = guard.connection();
       Await.until("both members", () -> first.urls().size() == 2);
       old.close();

@@ -60,7 +60,7 @@ final class FuturesTest {
   }
 
   private static Metastore connect(int port) {
-    return Metastore.connect(Patient.to("http://127.0.0.1:" + port).withRequestTimeout(ENDLESS));
+    return Patient.to("http://127.0.0.1:" + port).withRequestTimeout(ENDLESS).connect();
   }
 
   private static ErrorCode failure(CompletableFuture<?> call) {
@@ -124,7 +124,7 @@ final class FuturesTest {
 
   @Test
   void closeOfAnEmbeddedStoreCompletesTheCallsInFlight() {
-    Metastore store = Metastore.open(Patient.inMemory().withRequestTimeout(ENDLESS));
+    Metastore store = Patient.inMemory().withRequestTimeout(ENDLESS).open();
     List<CompletableFuture<?>> calls =
         Stream.<CompletableFuture<?>>generate(() -> store.async().put("/a", "1"))
             .limit(500)

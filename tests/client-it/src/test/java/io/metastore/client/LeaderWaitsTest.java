@@ -168,7 +168,7 @@ final class LeaderWaitsTest {
   }
 
   private static Metastore connect(Link link) {
-    return Metastore.connect(Patient.to("http://127.0.0.1:" + link.address().getPort()));
+    return Patient.to("http://127.0.0.1:" + link.address().getPort()).connect();
   }
 
   private ElectionCandidate lead(Metastore store, Duration ttl, Runnable onDeposed) {

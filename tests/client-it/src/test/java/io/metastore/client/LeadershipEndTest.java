@@ -170,7 +170,7 @@ final class LeadershipEndTest {
 
     Void run() throws Exception {
       try (Link link = link();
-          Metastore own = Metastore.connect(Patient.to(url(link)))) {
+          Metastore own = Patient.to(url(link)).connect()) {
         store.complete(own);
         candidate.complete(
             own.election(name)

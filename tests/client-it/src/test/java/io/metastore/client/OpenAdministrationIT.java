@@ -2,9 +2,9 @@ package io.metastore.client;
 
 import io.metastore.api.Bootstrap;
 import io.metastore.api.ClusterMember;
-import io.metastore.api.ConnectOptions;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions.Member;
+import io.metastore.api.RemoteSetup;
 import io.metastore.testkit.network.FreePorts;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -18,20 +18,23 @@ final class OpenAdministrationIT extends AdministrationContract {
 
   /** Opens a member with a port for clients. */
   @SuppressWarnings("AddressSelection") // The certificate is for this address, not for a name.
-  static Metastore open(Member member) {
-    return Metastore.open(
-        Patient.inMemory().asMember(member).servingClients(new InetSocketAddress("127.0.0.1", 0)));
+  static Metastore open(EmbeddedSetup member) {
+    return member
+        .withRequestTimeout(Patient.TIMEOUT)
+        .servingClients(new InetSocketAddress("127.0.0.1", 0))
+        .open();
   }
 
-  static Member founder(String scheme) {
+  static EmbeddedSetup founder(String scheme) {
     URI url = URI.create(scheme + "://127.0.0.1:" + FreePorts.next());
-    return Member.of("first", Map.of("first", url), "token");
+    return Metastore.inMemory().asMember("first", Map.of("first", url), "token");
   }
 
   /** Returns a member that does not ask for its promotion. */
-  static Member learner(URI peerUrl, ClusterMember first) {
-    return Member.of("second", Map.of("second", peerUrl), "token")
-        .withBootstrap(new Bootstrap.Join(first.peerUrls(), false));
+  static EmbeddedSetup learner(URI peerUrl, ClusterMember first) {
+    return Metastore.inMemory()
+        .asMember("second", Map.of("second", peerUrl), "token")
+        .withBootstrap(new Bootstrap.Join(first.peerUrls(), false, false));
   }
 
   @BeforeAll
@@ -51,7 +54,7 @@ final class OpenAdministrationIT extends AdministrationContract {
   }
 
   @Override
-  ConnectOptions anonymous() {
+  RemoteSetup anonymous() {
     return Patient.to(opened.endpoints().getFirst().toString());
   }
 

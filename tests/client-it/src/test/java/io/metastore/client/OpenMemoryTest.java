@@ -10,7 +10,7 @@ final class OpenMemoryTest extends RecipeContract {
 
   @BeforeAll
   static void open() {
-    opened = Metastore.open(Patient.inMemory());
+    opened = Patient.inMemory().open();
   }
 
   @AfterAll
@@ -25,6 +25,6 @@ final class OpenMemoryTest extends RecipeContract {
 
   @Override
   Metastore openAnother() {
-    return Metastore.open(Patient.inMemory());
+    return Patient.inMemory().open();
   }
 }

@@ -16,7 +16,7 @@ final class OpenNamespaceTest extends RecipeContract {
 
   @BeforeAll
   static void open() {
-    opened = Metastore.open(Patient.inMemory());
+    opened = Patient.inMemory().open();
   }
 
   @AfterAll
@@ -36,6 +36,6 @@ final class OpenNamespaceTest extends RecipeContract {
 
   @Override
   Metastore openAnother() {
-    return Metastore.open(Patient.inMemory()).namespace("/view/");
+    return Patient.inMemory().open().namespace("/view/");
   }
 }

@@ -15,7 +15,7 @@ final class OpenRocksDbTest extends LockAndElectionContract {
 
   @BeforeAll
   static void open() {
-    opened = Metastore.open(Patient.at(directory.resolve("one")));
+    opened = Patient.at(directory.resolve("one")).open();
   }
 
   @AfterAll
@@ -30,6 +30,6 @@ final class OpenRocksDbTest extends LockAndElectionContract {
 
   @Override
   Metastore openAnother() {
-    return Metastore.open(Patient.at(directory.resolve("another")));
+    return Patient.at(directory.resolve("another")).open();
   }
 }

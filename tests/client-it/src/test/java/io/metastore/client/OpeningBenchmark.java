@@ -3,7 +3,6 @@ package io.metastore.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,8 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Benchmark of {@link Metastore#open}: of the first call in a JVM, each in a new JVM with default
- * settings and a minimal class path, and of later calls. Runs only when named; prints a table.
+ * Benchmark of {@link io.metastore.api.EmbeddedSetup#open}: of the first call in a JVM, each in a
+ * new JVM with default settings and a minimal class path, and of later calls. Runs only when named;
+ * prints a table.
  */
 final class OpeningBenchmark {
   private static final int ROUNDS = 11;
@@ -68,7 +68,7 @@ final class OpeningBenchmark {
   /** Opens a store, puts a key and closes it; returns the milliseconds of the opening. */
   private static double opened(String engine, Path directory) {
     long start = System.nanoTime();
-    try (Metastore store = Metastore.open(OpenOptions.at(directory).withStorage(engine))) {
+    try (Metastore store = Metastore.embedded(directory).withStorage(engine).open()) {
       double millis = (System.nanoTime() - start) / 1e6;
       store.put("/opened", "yes");
       return millis;

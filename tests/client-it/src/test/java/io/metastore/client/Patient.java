@@ -1,8 +1,8 @@
 package io.metastore.client;
 
-import io.metastore.api.ConnectOptions;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
+import io.metastore.api.RemoteSetup;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -11,29 +11,30 @@ import java.time.Duration;
 /** Options of stores for tests. Only a failing test reaches their request timeout. */
 final class Patient {
   /** Longer than pauses of a busy machine, unlike the default. */
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private Patient() {}
 
-  static OpenOptions inMemory() {
-    return OpenOptions.inMemory().withRequestTimeout(TIMEOUT);
+  static EmbeddedSetup inMemory() {
+    return Metastore.inMemory().withRequestTimeout(TIMEOUT);
   }
 
-  static OpenOptions at(Path directory) {
-    return OpenOptions.at(directory).withRequestTimeout(TIMEOUT);
+  static EmbeddedSetup at(Path directory) {
+    return Metastore.embedded(directory).withRequestTimeout(TIMEOUT);
   }
 
   /** Opens a store in memory that any client of this machine can use. */
   static Metastore openServer() {
-    return Metastore.open(
-        inMemory().servingClients(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
+    return inMemory()
+        .servingClients(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        .open();
   }
 
-  static ConnectOptions to(String url) {
-    return ConnectOptions.to(url).withRequestTimeout(TIMEOUT);
+  static RemoteSetup to(String url) {
+    return Metastore.remote(url).withRequestTimeout(TIMEOUT);
   }
 
   static Metastore connect(Metastore server) {
-    return Metastore.connect(to(server.endpoints().getFirst().toString()));
+    return to(server.endpoints().getFirst().toString()).connect();
   }
 }

@@ -48,7 +48,7 @@ final class PureClientTest {
 
     /** Takes the URL of a server. */
     public static void main(String[] arguments) {
-      try (Metastore store = Metastore.connect(Patient.to(arguments[0]))) {
+      try (Metastore store = Patient.to(arguments[0]).connect()) {
         store.put("from", "client");
       }
     }

@@ -356,7 +356,7 @@ final class RecipeFailuresTest {
     }
     assertEquals(List.of(), real.leases());
 
-    Metastore closed = Metastore.open(Patient.inMemory());
+    Metastore closed = Patient.inMemory().open();
     closed.close();
     try (var never =
         new ScriptedStore(closed).store().registry("/all").registerOrRetry("me", "here")) {

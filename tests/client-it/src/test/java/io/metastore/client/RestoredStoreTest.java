@@ -11,7 +11,6 @@ import io.metastore.api.Keys;
 import io.metastore.api.ListeningWatch;
 import io.metastore.api.Lock;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.PrefixCache;
 import io.metastore.api.Watch;
 import io.metastore.api.WatchEvent;
@@ -51,10 +50,7 @@ final class RestoredStoreTest {
   /** Opens a store whose keys have the same revisions each time. The token decides its id. */
   private Metastore open(String token, String value, int furtherWrites) {
     Metastore server =
-        Metastore.open(
-            Patient.inMemory()
-                .asMember(OpenOptions.Member.of("a", Map.of("a", peer), token))
-                .servingClients(address));
+        Patient.inMemory().asMember("a", Map.of("a", peer), token).servingClients(address).open();
     server.put("/c/a", value);
     server.put("/leader/1", value);
     for (int i = 0; i < furtherWrites; i++) {
@@ -84,8 +80,7 @@ final class RestoredStoreTest {
           }
         };
     try (Link link = Link.open(local(0), address);
-        Metastore store =
-            Metastore.connect(Patient.to("http://127.0.0.1:" + link.address().getPort()));
+        Metastore store = Patient.to("http://127.0.0.1:" + link.address().getPort()).connect();
         Lock.Held lock = store.lock("/lock").withTtl(LONG).acquire();
         InstanceRegistry.Registration me = store.registry("/all").withTtl(LONG).register("me", "");
         PrefixCache cache = store.cache(Keys.prefix("/c/"), LONG);
@@ -123,8 +118,7 @@ final class RestoredStoreTest {
   void cacheGetsTheChangesBetweenItsOwnRevisionAndThatOfItsWatch() throws Exception {
     Metastore server = open("same", "old", 5);
     try (Link link = Link.open(local(0), address);
-        Metastore store =
-            Metastore.connect(Patient.to("http://127.0.0.1:" + link.address().getPort()))) {
+        Metastore store = Patient.to("http://127.0.0.1:" + link.address().getPort()).connect()) {
       ScriptedStore script = new ScriptedStore(store);
       CompletableFuture<Watch> watch = new CompletableFuture<>();
       script.next(

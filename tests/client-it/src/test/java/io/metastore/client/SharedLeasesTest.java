@@ -212,7 +212,7 @@ final class SharedLeasesTest {
   @Tag("long")
   void closedStoreLeavesItsHoldersButNoWaiter() {
     try (Metastore server = Patient.openServer()) {
-      Metastore leaving = Metastore.connect(Patient.to(server.endpoints().getFirst().toString()));
+      Metastore leaving = Patient.to(server.endpoints().getFirst().toString()).connect();
       Lease lease = leaving.lease(LONG);
       Lock taken = leaving.lock("/l").withTtl(LONG);
       Lock.Held held = taken.acquire();

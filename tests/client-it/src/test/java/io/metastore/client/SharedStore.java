@@ -20,7 +20,7 @@ final class SharedStore implements BeforeAllCallback, AfterEachCallback, AfterAl
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    opened = Optional.of(Metastore.open(Patient.inMemory()));
+    opened = Optional.of(Patient.inMemory().open());
   }
 
   @Override

@@ -45,7 +45,7 @@ final class SharedStreamTest {
   }
 
   private static void check(String url, int watches) {
-    try (Metastore store = Metastore.connect(Patient.to(url))) {
+    try (Metastore store = Patient.to(url).connect()) {
       slowWatchHoldsUpNoOtherAndMissesNothing(store);
       watchOfTheFutureHoldsUpNoProgress(store);
       eachWatchGetsItsEvent(store, watches);
@@ -101,7 +101,7 @@ final class SharedStreamTest {
     }
     access.grantPermission("guest", KeyPermission.readWrite(Keys.one("k")));
     access.enable();
-    try (Metastore guest = Metastore.connect(Patient.to(url).asUser("guest", "pw"));
+    try (Metastore guest = Patient.to(url).asUser("guest", "pw").connect();
         Watch before = guest.watch(Keys.one("k"));
         Watch denied = guest.watch(Keys.all());
         Watch after = guest.watch(Keys.one("k"));

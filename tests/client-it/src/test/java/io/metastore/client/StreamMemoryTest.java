@@ -3,9 +3,9 @@ package io.metastore.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.metastore.api.Bytes;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.Put;
 import io.metastore.api.Range;
 import io.metastore.api.Txn;
@@ -53,10 +53,10 @@ final class StreamMemoryTest {
 
     /** Writes the data, then reads all of it, embedded and over the network. */
     public static void main(String[] arguments) {
-      OpenOptions options =
+      EmbeddedSetup options =
           Patient.at(Path.of(arguments[0]))
               .servingClients(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-      try (Metastore store = Metastore.open(options);
+      try (Metastore store = options.open();
           Metastore remote = Patient.connect(store)) {
         for (int i = 0; i < SMALL; i += 100) {
           store.txn(

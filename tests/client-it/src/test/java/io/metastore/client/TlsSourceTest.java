@@ -5,9 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
+import io.metastore.api.RemoteSetup;
 import io.metastore.api.TlsSource;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnavailableException;
@@ -94,15 +93,15 @@ final class TlsSourceTest {
   }
 
   private static Metastore serve(TlsSource source) {
-    return Metastore.open(
-        Patient.inMemory()
-            .asMember(OpenOptions.Member.alone().withTls(source))
-            .servingClients(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
+    return Patient.inMemory()
+        .withTls(source)
+        .servingClients(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        .open();
   }
 
   private static Metastore connect(Metastore server, TlsSource source) {
     String url = "https://" + HERE + ":" + server.endpoints().getFirst().getPort();
-    return Metastore.connect(Patient.to(url).withTls(source));
+    return Patient.to(url).withTls(source).connect();
   }
 
   private static void assertServed(Metastore server, TlsSource source) {
@@ -188,11 +187,10 @@ final class TlsSourceTest {
     assertFails(wrong, "no certificate", () -> TlsSource.trusting(emptyStore()));
     assertFails(wrong, "cannot be used", () -> TlsSource.trusting(KeyStore.getInstance("JKS")));
     assertFails(wrong, "not initialized", () -> TlsSource.of(SSLContext.getInstance("TLS")));
-    ConnectOptions options = ConnectOptions.to("https://" + HERE + ":1");
+    RemoteSetup options = Metastore.remote("https://" + HERE + ":1");
     Path file = Path.of("file");
     TlsSource pem = TlsSource.ofPem(file, file, password);
-    assertFails(wrong, "combined", () -> options.withTls(pem).trusting(file));
-    assertFails(wrong, "not https", () -> ConnectOptions.to("http://" + HERE + ":1").withTls(pem));
+    assertFails(wrong, "not https", () -> Metastore.remote("http://" + HERE + ":1").withTls(pem));
     assertFalse(options.withTls(pem).toString().contains(SECRET));
     assertFails(wrong, "trusted CAs", () -> serve(pem));
     assertFails(

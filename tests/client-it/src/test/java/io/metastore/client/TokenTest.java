@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.AccessControl;
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.Watch;
@@ -45,8 +44,10 @@ final class TokenTest {
   }
 
   private static Metastore connect(String... urls) {
-    return Metastore.connect(
-        ConnectOptions.to(urls).asUser("root", "pw").withRequestTimeout(Duration.ofMinutes(1)));
+    return Metastore.remote(urls)
+        .asUser("root", "pw")
+        .withRequestTimeout(Duration.ofMinutes(1))
+        .connect();
   }
 
   private long logins() {
@@ -137,8 +138,7 @@ final class TokenTest {
     try (Metastore server = Patient.openServer();
         Metastore store = connect(server.endpoints().getFirst().toString());
         Metastore guest =
-            Metastore.connect(
-                Patient.to(server.endpoints().getFirst().toString()).asUser("guest", "pw"));
+            Patient.to(server.endpoints().getFirst().toString()).asUser("guest", "pw").connect();
         Watch watch = store.watch(Keys.all());
         Watch forbidden = guest.watch(Keys.all())) {
       AccessControl access = server.admin().access();

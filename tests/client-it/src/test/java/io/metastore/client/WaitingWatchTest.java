@@ -3,10 +3,10 @@ package io.metastore.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Keys;
 import io.metastore.api.ListeningWatch;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.Watch;
 import io.metastore.api.WatchOptions;
 import io.metastore.api.error.UnavailableException;
@@ -26,17 +26,19 @@ final class WaitingWatchTest {
     int port = FreePorts.next();
     Duration patience = Duration.ofMinutes(2);
     WatchOptions all = WatchOptions.of(Keys.all());
-    OpenOptions server =
-        OpenOptions.inMemory()
+    EmbeddedSetup server =
+        Metastore.inMemory()
             .withRequestTimeout(patience)
             .servingClients(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     try (Metastore client =
-            Metastore.connect("http://127.0.0.1:" + port).withTimeout(Duration.ofMillis(50));
+            Metastore.remote("http://127.0.0.1:" + port)
+                .connect()
+                .withTimeout(Duration.ofMillis(50));
         Watch watch = client.namespace("/app/").watchWhenAvailable(all);
         ListeningWatch listening = client.watchWhenAvailable(all, event -> {})) {
       assertThrows(UnavailableException.class, () -> client.watch(all));
       assertEquals(0, watch.revision());
-      try (Metastore store = Metastore.open(server)) {
+      try (Metastore store = server.open()) {
         Await.until("both watches begin", () -> watch.revision() > 0 && listening.revision() > 0);
         long revision = store.put("/app/k", "v").revision();
         assertEquals("k", watch.poll(patience).orElseThrow().key().utf8());

@@ -63,7 +63,7 @@ final class WarningsAtExitIT {
 
     public static void main(String[] arguments) throws InterruptedException {
       String way = arguments[1];
-      Metastore store = Metastore.connect(Patient.to(arguments[0]));
+      Metastore store = Patient.to(arguments[0]).connect();
       Election election = store.election("/leader");
       CompletableFuture<Election.Leadership> term = new CompletableFuture<>();
       ElectionCandidate candidate =

@@ -27,7 +27,7 @@ final class WebPagesTest {
 
   @Test
   void onlyBrowsersNeedTheOwnOriginAndAKnownName() throws IOException {
-    try (Metastore store = Metastore.open(Patient.inMemory().servingClients(address))) {
+    try (Metastore store = Patient.inMemory().servingClients(address).open()) {
       store.put("a", "secret");
       String browser = "user-agent: Mozilla/5.0";
       assertEquals(403, status("localhost", browser + "\r\norigin: http://page.example"));

@@ -3,10 +3,9 @@ package io.metastore.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
+import io.metastore.api.TlsSource;
 import io.metastore.api.Watch;
 import io.metastore.api.WatchOptions;
 import io.metastore.api.error.UnavailableException;
@@ -41,12 +40,12 @@ final class WrongTlsTest {
   static void open() throws IOException {
     TrialCertificates files = TrialCertificates.create(folder, "root");
     KeyFiles own = files.member();
-    OpenOptions.Tls tls = new OpenOptions.Tls(own.certificate(), own.key(), files.authority());
+    TlsSource tls = TlsSource.ofPem(own.certificate(), own.key(), files.authority());
     server =
-        Metastore.open(
-            Patient.inMemory()
-                .asMember(OpenOptions.Member.alone().withTls(tls))
-                .servingClients(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
+        Patient.inMemory()
+            .withTls(tls)
+            .servingClients(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .open();
   }
 
   @AfterAll
@@ -55,9 +54,9 @@ final class WrongTlsTest {
   }
 
   private static Metastore connect(String scheme, int port) {
-    return Metastore.connect(
-        ConnectOptions.to(scheme + "://127.0.0.1:" + port)
-            .withRequestTimeout(Duration.ofMillis(200)));
+    return Metastore.remote(scheme + "://127.0.0.1:" + port)
+        .withRequestTimeout(Duration.ofMillis(200))
+        .connect();
   }
 
   private static Metastore connect(String scheme) {

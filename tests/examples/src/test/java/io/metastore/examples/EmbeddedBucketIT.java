@@ -2,9 +2,7 @@ package io.metastore.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.bucket.S3Server;
@@ -64,7 +62,7 @@ final class EmbeddedBucketIT {
 
     public static void main(String[] arguments) throws IOException {
       try (Metastore store =
-          EmbeddedSetup.of(OpenOptions.at(Path.of(arguments[0])))
+          Metastore.embedded(Path.of(arguments[0]))
               .withRequestTimeout(Duration.ofMinutes(1))
               .backingUp(BackupPlan.snapshots(URI.create(arguments[1])))
               .open()) {

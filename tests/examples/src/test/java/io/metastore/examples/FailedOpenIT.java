@@ -3,7 +3,6 @@ package io.metastore.examples;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.error.RefusedException;
 import io.metastore.testkit.Await;
 import java.io.IOException;
@@ -18,7 +17,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A class that is missing at each stage of {@link Metastore#open}. */
+/** A class that is missing at each stage of {@link io.metastore.api.EmbeddedSetup#open}. */
 final class FailedOpenIT {
   @ParameterizedTest
   @ValueSource(
@@ -65,7 +64,7 @@ final class FailedOpenIT {
     public String get() {
       InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
       try {
-        Metastore.open(OpenOptions.inMemory().servingClients(any)).close();
+        Metastore.inMemory().servingClients(any).open().close();
         return "opened";
       } catch (RefusedException e) {
         return String.valueOf(e.getMessage());

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.testkit.ShortJvm;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -55,7 +54,7 @@ final class MatrixIT {
     String repository = "-Dmaven.repo.local=" + FOLDER.resolve("repository");
     Program.run(PROJECT, "mvn", "-T2", repository, "package");
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    server = Metastore.open(OpenOptions.inMemory().servingClients(any));
+    server = Metastore.inMemory().servingClients(any).open();
     url = server.endpoints().getFirst().toString();
   }
 

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.metastore.api.AccessControl;
 import io.metastore.api.ConnectOptions;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
-import io.metastore.api.RemoteProvider;
+import io.metastore.api.RemoteSetup;
+import io.metastore.api.TlsSource;
+import io.metastore.api.provider.RemoteProvider;
 import io.metastore.core.tls.TrialCertificates;
 import io.metastore.raft.embedded.NodeProvider;
 import io.metastore.testkit.Await;
@@ -77,8 +79,8 @@ final class MixedClusterIT {
 
   @Test
   void grpcTransportIsLeftToThePlainProvider() {
-    OpenOptions.Member member = OpenOptions.Member.alone().withPeerTransport("grpc");
-    try (Metastore store = Metastore.open(OpenOptions.inMemory().asMember(member))) {
+    EmbeddedSetup member = Metastore.inMemory().withPeerTransport("grpc");
+    try (Metastore store = member.open()) {
       assertFalse(store.getClass().getName().contains(".shaded."));
     }
   }
@@ -86,7 +88,7 @@ final class MixedClusterIT {
   @Test
   void relocatedPortServesHttpAndPasswords() throws Exception {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    try (Metastore opened = Metastore.open(OpenOptions.inMemory().servingClients(any));
+    try (Metastore opened = Metastore.inMemory().servingClients(any).open();
         HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
       Metastore store = opened.withTimeout(TIMEOUT);
       URI url = store.endpoints().getFirst();
@@ -103,24 +105,24 @@ final class MixedClusterIT {
       access.addRole("root");
       access.grantRole("root", "root");
       access.enable();
-      ConnectOptions root = ConnectOptions.to(url.toString()).asUser("root", "secret");
-      try (Metastore client = Metastore.connect(root.withRequestTimeout(TIMEOUT))) {
+      RemoteSetup root = Metastore.remote(url.toString()).asUser("root", "secret");
+      try (Metastore client = root.withRequestTimeout(TIMEOUT).connect()) {
         assertEquals("second\n", client.get("a").orElseThrow().valueText());
       }
     }
   }
 
   private void openMembers(TrialCertificates files, Set<String> plain) {
-    OpenOptions.Tls tls =
-        new OpenOptions.Tls(files.member().certificate(), files.member().key(), files.authority());
+    TlsSource tls =
+        TlsSource.ofPem(files.member().certificate(), files.member().key(), files.authority());
     for (String name : NAMES) {
-      OpenOptions options =
-          OpenOptions.at(folder.resolve(name))
+      EmbeddedSetup options =
+          Metastore.embedded(folder.resolve(name))
               .withStorage(name.equals("c") ? "memory" : "rocksdb")
-              .asMember(OpenOptions.Member.of(name, peers, "mixed").withTls(tls))
+              .asMember(name, peers, "mixed")
+              .withTls(tls)
               .servingClients(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-      Metastore member =
-          plain.contains(name) ? new NodeProvider().open(options) : Metastore.open(options);
+      Metastore member = plain.contains(name) ? new NodeProvider().open(options) : options.open();
       members.add(member);
       assertEquals(!plain.contains(name), member.getClass().getName().contains(".shaded."));
     }
@@ -138,16 +140,20 @@ final class MixedClusterIT {
   }
 
   /** Connects with the classes of metastore-client, and not with those of metastore-embedded. */
+  @SuppressWarnings({"unchecked", "rawtypes"}) // Each provider has the same type arguments.
   private static Metastore relocatedClient(Metastore member, TrialCertificates files) {
-    return ServiceLoader.load(RemoteProvider.class).stream()
-        .filter(provider -> provider.type().getName().startsWith("io.metastore.client.shaded."))
-        .findFirst()
-        .orElseThrow()
-        .get()
-        .connect(
-            ConnectOptions.to(member.endpoints().getFirst().toString())
-                .trusting(files.authority())
-                .identifiedBy(files.client().certificate(), files.client().key())
-                .withRequestTimeout(TIMEOUT));
+    RemoteProvider<ConnectOptions, Metastore> relocated =
+        ServiceLoader.load(RemoteProvider.class).stream()
+            .filter(provider -> provider.type().getName().startsWith("io.metastore.client.shaded."))
+            .findFirst()
+            .orElseThrow()
+            .get();
+    return relocated.connect(
+        Metastore.remote(member.endpoints().getFirst().toString())
+            .withTls(
+                TlsSource.ofPem(
+                    files.client().certificate(), files.client().key(), files.authority()))
+            .withRequestTimeout(TIMEOUT)
+            .options());
   }
 }

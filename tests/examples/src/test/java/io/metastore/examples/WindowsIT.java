@@ -91,7 +91,7 @@ final class WindowsIT {
             "--audit-log=audit.log");
     Path output = folder.resolve("output");
     Process server = Program.prepare(folder, output, List.of(command)).start();
-    try (Metastore client = Metastore.connect(url)) {
+    try (Metastore client = Metastore.remote(url).connect()) {
       assertTrue(
           Await.answer("a put", () -> server.isAlive() && client.put("greeting", "hello") != null),
           "the server has ended");

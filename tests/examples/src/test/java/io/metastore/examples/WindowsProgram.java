@@ -3,10 +3,8 @@ package io.metastore.examples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.metastore.api.Administration;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
-import io.metastore.api.OpenOptions.Member;
 import io.metastore.api.file.DurableFiles;
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.file.PrivateFiles;
@@ -87,11 +85,11 @@ public final class WindowsProgram {
   }
 
   private static void saveSnapshot(Path folder, String engine) throws Exception {
-    OpenOptions options = options(folder, engine, Member.alone());
-    try (Metastore store = Metastore.open(options)) {
+    EmbeddedSetup options = options(folder, engine, Metastore.inMemory());
+    try (Metastore store = options.open()) {
       store.put("/greeting", "hello");
     }
-    try (Metastore reopened = Metastore.open(options)) {
+    try (Metastore reopened = options.open()) {
       assertGreets(reopened);
       reopened.admin().saveSnapshot(folder.resolve("snapshot"));
     }
@@ -100,16 +98,23 @@ public final class WindowsProgram {
   /** The log of a restored member lacks the keys, so the other members replace their stores. */
   private static void growCluster(Path folder, String engine, List<URI> urls) throws Exception {
     URI first = urls.getFirst();
-    OpenOptions restored = options(folder, engine, Member.of("a", Map.of("a", first), "token"));
-    Administration.restoreSnapshot(folder.resolve("snapshot"), restored);
-    try (Metastore a = Metastore.open(restored);
+    EmbeddedSetup restored =
+        options(folder, engine, Metastore.inMemory().asMember("a", Map.of("a", first), "token"));
+    restored.restoreSnapshot(folder.resolve("snapshot"));
+    try (Metastore a = restored.open();
         Metastore b =
-            Metastore.open(
-                options(folder, engine, Member.joining("b", urls.get(1), "token", first)))) {
+            options(
+                    folder,
+                    engine,
+                    Metastore.inMemory().asMember("b", urls.get(1), "token").joining(first))
+                .open()) {
       awaitVoters(a, 2);
       try (Metastore c =
-          Metastore.open(
-              options(folder, engine, Member.joining("c", urls.get(2), "token", first)))) {
+          options(
+                  folder,
+                  engine,
+                  Metastore.inMemory().asMember("c", urls.get(2), "token").joining(first))
+              .open()) {
         awaitVoters(a, 3);
         assertGreets(c);
       }
@@ -127,10 +132,10 @@ public final class WindowsProgram {
                 == count);
   }
 
-  private static OpenOptions options(Path folder, String engine, Member member) {
-    return OpenOptions.at(folder.resolve(member.name()))
+  private static EmbeddedSetup options(Path folder, String engine, EmbeddedSetup member) {
+    return member
+        .withDirectory(folder.resolve(member.options().name()))
         .withStorage(engine)
-        .asMember(member)
         .withRequestTimeout(Duration.ofMinutes(1));
   }
 

@@ -35,9 +35,14 @@ public record TlsOptions(
   /** Returns options with a program's keys and authorities, and the usual protocols. */
   public static TlsOptions of(TlsSource source, TrustOptions.Verified verified) {
     if (source instanceof TlsSource.Pem pem) {
-      return of(
-          new KeyFiles(pem.certificate(), pem.key(), Optional.of(pem.password())),
-          new TrustOptions(verified, pem.authorities(), Optional.empty(), List.of(), List.of()));
+      Optional<String> password = Optional.of(pem.password()).filter(text -> !text.isEmpty());
+      return new TlsOptions(
+          pem.hasKey()
+              ? Optional.of(new KeyFiles(pem.certificate(), pem.key(), password))
+              : Optional.empty(),
+          Optional.empty(),
+          new TrustOptions(verified, pem.authorities(), Optional.empty(), List.of(), List.of()),
+          ProtocolOptions.DEFAULT);
     }
     return new TlsOptions(
         Optional.empty(),

@@ -4,6 +4,7 @@ import io.metastore.api.Bytes;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.client.GrpcProvider;
 import io.metastore.protocol.history.KeyTree;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.context.ClusterAccess;
@@ -218,7 +219,7 @@ final class CompletionCommand implements Callable<Integer> {
     ConnectOptions options = access.connection(streams);
     Duration timeout =
         access.get("command-timeout").isPresent() ? options.requestTimeout() : TIMEOUT;
-    try (Metastore store = Metastore.connect(options.withRequestTimeout(timeout))) {
+    try (Metastore store = new GrpcProvider().connect(options.withRequestTimeout(timeout))) {
       KeyTree page = KeyTree.read(store, Bytes.of(typed), Bytes.EMPTY, 0, KEYS_MAX);
       // Without the mark, a shell would insert what only the first keys have in common.
       return Stream.concat(

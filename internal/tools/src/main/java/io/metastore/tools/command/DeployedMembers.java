@@ -2,6 +2,7 @@ package io.metastore.tools.command;
 
 import io.metastore.api.Metastore;
 import io.metastore.api.StatusReport;
+import io.metastore.client.GrpcProvider;
 import io.metastore.tools.context.ClusterAccess;
 import io.metastore.tools.terminal.CommandFailure;
 import java.io.IOException;
@@ -83,7 +84,8 @@ final class DeployedMembers {
   private static boolean haveNoLog(List<URI> urls, ClusterAccess access) {
     Map<String, String> settings = new HashMap<>(access.settings());
     settings.put("endpoints", String.join(",", urls.stream().map(URI::toString).toList()));
-    try (Metastore store = Metastore.connect(new ClusterAccess(settings).anonymousConnection())) {
+    try (Metastore store =
+        new GrpcProvider().connect(new ClusterAccess(settings).anonymousConnection())) {
       return store.admin().endpointStatuses().values().stream()
           .allMatch(
               report ->

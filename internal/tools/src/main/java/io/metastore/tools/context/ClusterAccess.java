@@ -1,6 +1,7 @@
 package io.metastore.tools.context;
 
 import io.metastore.api.ConnectOptions;
+import io.metastore.api.TlsSource;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;
@@ -201,11 +202,10 @@ public record ClusterAccess(Map<String, String> settings) {
     String endpoints = get("endpoints").orElse(LOCAL);
     try {
       ConnectOptions options = ConnectOptions.to(urls(scheme()).toArray(String[]::new));
-      if (authorities.isPresent()) {
-        options = options.trusting(authorities.get());
-      }
       if (certificate.isPresent() && key.isPresent()) {
-        options = options.identifiedBy(certificate.get(), key.get());
+        options = options.withTls(new TlsSource.Pem(certificate.get(), key.get(), "", authorities));
+      } else if (authorities.isPresent()) {
+        options = options.withTls(TlsSource.trustingPem(authorities.get()));
       }
       return get("command-timeout")
           .map(text -> DurationText.parse("--command-timeout", text))

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 final class ClusterHealthTest {
   private static final ClusterReport OF_ETCD = ClusterReport.getDefaultInstance();
   private static final Map<ClusterMember, StatusReport> ALONE =
-      Map.of(new ClusterMember(1, "n1", List.of(), List.of(), false), answer(1, 1, "3.7.1"));
+      Map.of(new ClusterMember(1, "n1", List.of(), List.of(), false, false), answer(1, 1, "3.7.1"));
 
   private static ClusterHealth judge(
       Map<ClusterMember, StatusReport> members, @Nullable ClusterReport overview) {
@@ -48,9 +48,9 @@ final class ClusterHealthTest {
     ClusterHealth health =
         judge(
             Map.of(
-                new ClusterMember(1, "n1", List.of(), List.of(), false),
+                new ClusterMember(1, "n1", List.of(), List.of(), false, false),
                 answer(9000, 800, "3.7.1"),
-                new ClusterMember(2, "n2", List.of(), List.of(), false),
+                new ClusterMember(2, "n2", List.of(), List.of(), false, false),
                 second),
             OF_ETCD);
     assertEquals(level, health.level());
@@ -76,7 +76,7 @@ final class ClusterHealthTest {
   private static ClusterHealth withReplica(StatusReport voter, StatusReport replica, URI... urls) {
     return judge(
         Map.of(
-            new ClusterMember(1, "n1", List.of(), List.of(), false),
+            new ClusterMember(1, "n1", List.of(), List.of(), false, false),
             voter,
             new ClusterMember(2, "a", List.of(), List.of(urls), true, true),
             replica),
@@ -149,7 +149,8 @@ final class ClusterHealthTest {
   }
 
   private static ClusterMember listed(int id) {
-    return new ClusterMember(id, "n" + id, List.of(), List.of(URI.create("http://n" + id)), false);
+    return new ClusterMember(
+        id, "n" + id, List.of(), List.of(URI.create("http://n" + id)), false, false);
   }
 
   @Test

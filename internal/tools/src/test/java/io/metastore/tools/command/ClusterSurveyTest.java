@@ -43,7 +43,7 @@ final class ClusterSurveyTest {
   }
 
   private static ClusterMember member(int id, List<URI> urls) {
-    return new ClusterMember(id, "n" + id, List.of(), urls, false);
+    return new ClusterMember(id, "n" + id, List.of(), urls, false, false);
   }
 
   private static ClientView view(StatusReport first, StatusReport second) {

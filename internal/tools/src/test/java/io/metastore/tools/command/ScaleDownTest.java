@@ -24,7 +24,7 @@ final class ScaleDownTest {
   private static final List<ClusterMember> NO_ANSWER = List.of();
 
   private static ClusterMember member(long id, String name) {
-    return new ClusterMember(id, name, List.of(), List.of(), false);
+    return new ClusterMember(id, name, List.of(), List.of(), false, false);
   }
 
   private static <T> T answering(Class<T> type, Supplier<Object> answer) {

@@ -3,8 +3,9 @@ package io.metastore.transport.grpc;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.metastore.api.ClusterMember;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
+import io.metastore.api.TlsSource;
 import io.metastore.api.error.RefusedException;
 import io.metastore.core.tls.TrialCertificates;
 import io.metastore.testkit.Await;
@@ -36,18 +37,18 @@ final class ChangedPeerUrlsIT {
     stores.values().forEach(Metastore::close);
   }
 
-  private OpenOptions.Member member(String name, String transport) {
-    return OpenOptions.Member.of(name, urls, "test")
+  private EmbeddedSetup member(String name, String transport) {
+    return Metastore.inMemory()
+        .asMember(name, urls, "test")
         .withPeerTransport(transport)
         .withElections(Duration.ofMillis(40), Duration.ofMillis(300));
   }
 
-  private void restart(OpenOptions.Member member) {
-    Optional.ofNullable(stores.remove(member.name())).ifPresent(Metastore::close);
+  private void restart(EmbeddedSetup member) {
+    Optional.ofNullable(stores.remove(member.options().name())).ifPresent(Metastore::close);
     stores.put(
-        member.name(),
-        Metastore.open(
-            OpenOptions.inMemory().withDirectory(folder.resolve(member.name())).asMember(member)));
+        member.options().name(),
+        member.withDirectory(folder.resolve(member.options().name())).open());
   }
 
   private void assertServeAndAreListed() {
@@ -67,7 +68,7 @@ final class ChangedPeerUrlsIT {
   void theyMoveAndThenSwitchToTlsOneAtATime(String transport) throws Exception {
     TrialCertificates files = TrialCertificates.create(folder.resolve("tls"), "client");
     var tls =
-        new OpenOptions.Tls(files.member().certificate(), files.member().key(), files.authority());
+        TlsSource.ofPem(files.member().certificate(), files.member().key(), files.authority());
     NAMES.forEach(name -> urls.put(name, URI.create("http://127.0.0.1:" + FreePorts.next())));
     assertThrows(RefusedException.class, () -> restart(member("a", transport).withTls(tls)));
     NAMES.forEach(name -> restart(member(name, transport)));

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Bootstrap;
 import io.metastore.api.ClusterMember;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.error.RefusedException;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
@@ -29,9 +29,7 @@ final class EmbeddedGrpcIT {
   }
 
   private static Metastore open(String name, Map<String, URI> members, String transport) {
-    return Metastore.open(
-        OpenOptions.inMemory()
-            .asMember(OpenOptions.Member.of(name, members, "test").withPeerTransport(transport)));
+    return Metastore.inMemory().asMember(name, members, "test").withPeerTransport(transport).open();
   }
 
   @Test
@@ -67,13 +65,14 @@ final class EmbeddedGrpcIT {
   @Test
   void aReplicaIsALocalCopy() {
     URI first = url();
-    OpenOptions.Member replica =
-        OpenOptions.Member.of("r", Map.of("r", url()), "test")
+    EmbeddedSetup replica =
+        Metastore.inMemory()
+            .asMember("r", Map.of("r", url()), "test")
             .withBootstrap(Bootstrap.Join.asReplica(List.of(first)))
             .withPeerTransport("grpc");
     try (Metastore a = open("a", Map.of("a", first), "grpc")) {
       Await.answer("a put through a", () -> a.put("of a", "1"));
-      try (Metastore r = Metastore.open(OpenOptions.inMemory().asMember(replica))) {
+      try (Metastore r = replica.open()) {
         assertEquals("1", Await.answer("a get", () -> r.get("of a")).orElseThrow().valueText());
         Await.answer("a put through r", () -> r.put("of r", "2"));
         assertEquals(
@@ -89,12 +88,11 @@ final class EmbeddedGrpcIT {
   @Test
   void aMemberJoinsAndBecomesAVoter(@TempDir Path folder) {
     URI first = url();
-    OpenOptions.Member joiner =
-        OpenOptions.Member.joining("b", url(), "test", first).withPeerTransport("grpc");
+    EmbeddedSetup joiner =
+        Metastore.inMemory().asMember("b", url(), "test").joining(first).withPeerTransport("grpc");
     try (Metastore a = open("a", Map.of("a", first), "grpc")) {
       Await.answer("a put through a", () -> a.put("of a", "1"));
-      try (Metastore b =
-          Metastore.open(OpenOptions.inMemory().withDirectory(folder).asMember(joiner))) {
+      try (Metastore b = joiner.withDirectory(folder).open()) {
         Await.until("b votes", () -> !Await.answer("a status", b::status).member().learner());
         assertEquals("1", Await.answer("a get", () -> b.get("of a")).orElseThrow().valueText());
         Await.answer("a put through b", () -> b.put("of b", "2"));

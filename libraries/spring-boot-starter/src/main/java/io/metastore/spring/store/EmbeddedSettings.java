@@ -2,7 +2,6 @@ package io.metastore.spring.store;
 
 import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.TlsSource;
 import io.metastore.spring.store.MetastoreProperties.Embedded;
 import io.metastore.spring.store.MetastoreProperties.Embedded.Cluster;
@@ -25,7 +24,7 @@ final class EmbeddedSettings {
 
   private EmbeddedSettings() {}
 
-  static OpenOptions options(Embedded embedded, Tls tls, @Nullable TlsSource bundle) {
+  static EmbeddedSetup setup(Embedded embedded, Tls tls, @Nullable TlsSource bundle) {
     EmbeddedSetup setup =
         Metastore.inMemory()
             .keepingAllHistory()
@@ -56,7 +55,7 @@ final class EmbeddedSettings {
     if (StoreOpener.isSet(tls)) {
       setup = setup.withTls(bundle != null ? bundle : files(tls));
     }
-    return limited(setup, embedded.maintenance()).options();
+    return limited(setup, embedded.maintenance());
   }
 
   static void requirePort(Embedded embedded) {

@@ -94,8 +94,7 @@ public final class StoreOpener {
           EmbeddedSettings.requirePort(embedded);
         }
         EmbeddedSetup setup =
-            EmbeddedSetup.of(EmbeddedSettings.options(embedded, tls, bundle))
-                .withRequestTimeout(timeout);
+            EmbeddedSettings.setup(embedded, tls, bundle).withRequestTimeout(timeout);
         return openEmbedded(automatic.isEmpty() ? setup : automatic.get().apply(setup), context);
       }
     } catch (RefusedException | IllegalArgumentException e) {
@@ -120,11 +119,11 @@ public final class StoreOpener {
       setup = customized(setup, context, StoreCustomizer::embedded);
     }
     OpenOptions options = setup.options();
-    if (setup.cluster().isEmpty() && options.member().peerListen().getPort() == 0) {
+    if (options.cluster().isEmpty() && options.peerListen().getPort() == 0) {
       LOG.info(
           "The embedded store is in no cluster. Other instances of this application do not share its keys and locks");
     }
-    if (options.maintenance().history().isZero() && options.maintenance().revisions() == 0) {
+    if (options.history().isZero() && options.revisions() == 0) {
       LOG.warn(
           "The embedded store keeps all former values, so it grows with each write and each lock. Set metastore.embedded.maintenance.history, for example to 1h");
     }

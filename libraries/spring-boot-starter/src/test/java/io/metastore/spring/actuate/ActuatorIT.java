@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.api.AccessControl;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.recipe.RecipeStore;
@@ -140,7 +139,7 @@ final class ActuatorIT {
   @Test
   void configurationThatDoesNotFollowTheStoreIsInHealthAndLog(CapturedOutput log) {
     AtomicBoolean denied = new AtomicBoolean();
-    try (Metastore real = Metastore.open(OpenOptions.inMemory())) {
+    try (Metastore real = Metastore.inMemory().open()) {
       SpringApplication application = new SpringApplication(Small.class);
       application.addInitializers(new EarlyStore(denying(real, denied))::register);
       try (ConfigurableApplicationContext context =

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.error.MetastoreException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,7 +14,7 @@ import org.junit.jupiter.api.Test;
 final class StoreProbeTest {
   @Test
   void fullStoreStaysUpAndShowsItsAlarm() {
-    try (Metastore store = Metastore.open(OpenOptions.inMemory().withQuota(1))) {
+    try (Metastore store = Metastore.inMemory().withQuota(1).open()) {
       assertThrows(MetastoreException.class, () -> store.put("key", "value"));
       assertEquals(1, store.admin().alarms().size());
       StoreProbe probe = StoreProbe.of(store, null);

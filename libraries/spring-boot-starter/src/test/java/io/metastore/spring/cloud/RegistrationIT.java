@@ -7,7 +7,6 @@ import static org.springframework.boot.availability.ReadinessState.ACCEPTING_TRA
 import static org.springframework.boot.availability.ReadinessState.REFUSING_TRAFFIC;
 
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.spring.Applications;
 import io.metastore.spring.store.DiscoveryProperties;
 import io.metastore.spring.store.InstanceProperties;
@@ -96,7 +95,7 @@ final class RegistrationIT {
 
   @Test
   void onlyTheFirstLookupWaitsForAStoreThatIsAway() {
-    Metastore closed = Metastore.open(OpenOptions.inMemory());
+    Metastore closed = Metastore.inMemory().open();
     closed.close();
     AtomicBoolean away = new AtomicBoolean(true);
     Queue<Thread> callers = new ConcurrentLinkedQueue<>();
@@ -105,7 +104,7 @@ final class RegistrationIT {
           callers.add(Thread.currentThread());
           return away.get() ? closed.cache("") : call.proceed();
         };
-    try (Metastore store = Metastore.open(OpenOptions.inMemory())) {
+    try (Metastore store = Metastore.inMemory().open()) {
       Await.answer("a put", () -> store.put("orders/a", "http://127.0.0.1:1"));
       ProxyFactory proxy = new ProxyFactory(store);
       proxy.addAdvice(outage);

@@ -150,7 +150,7 @@ final class LockRegistryIT {
 
   @Test
   void closedStoreIsAnErrorNotAnotherHolder(TestStore test) {
-    Metastore closed = Metastore.connect(test.endpoint());
+    Metastore closed = Metastore.remote(test.endpoint()).connect();
     closed.close();
     FencedLock lock = new MetastoreLockRegistry(closed, "/locks/", LONG).obtain("e");
     assertThrows(CannotAcquireLockException.class, lock::lock);

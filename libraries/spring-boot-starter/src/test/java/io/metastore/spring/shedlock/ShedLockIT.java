@@ -92,7 +92,7 @@ final class ShedLockIT {
     etcd = Etcd.start(folder);
     ours = TestStore.open(1, "memory");
     server = ours.client().withTimeout(HOUR);
-    etcdClient = Metastore.connect(etcd.endpoint()).withTimeout(HOUR);
+    etcdClient = Metastore.remote(etcd.endpoint()).connect().withTimeout(HOUR);
     Await.answer("etcd", () -> etcdClient.get("/"));
   }
 

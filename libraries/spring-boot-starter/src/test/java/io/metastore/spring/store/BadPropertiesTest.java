@@ -206,19 +206,22 @@ final class BadPropertiesTest {
             BackupPlan.snapshots(Path.of("my backups").toUri())
                 .every(Duration.ofMinutes(1))
                 .keeping(2)),
-        setup.backups());
-    assertEquals(Optional.of(Duration.ofSeconds(9)), setup.finalizeUpgradesAfter());
+        setup.options().backups());
+    assertEquals(Optional.of(Duration.ofSeconds(9)), setup.options().finalizeAfter());
 
     TestEnvironment.mark(environment);
-    assertEquals(List.of(), OperationSettings.apply(Metastore.inMemory(), environment).backups());
+    assertEquals(
+        List.of(), OperationSettings.apply(Metastore.inMemory(), environment).options().backups());
   }
 
   @Test
-  void defaultsAreThoseOfTheRecord() {
+  void directoryAloneGivesRocksDbWithAllHistory() {
     MetastoreProperties read = read("E.directory=d");
-    assertEquals(
-        OpenOptions.at(Path.of("d")),
-        EmbeddedSettings.options(Objects.requireNonNull(read.embedded()), read.tls(), null));
+    OpenOptions options =
+        EmbeddedSettings.setup(Objects.requireNonNull(read.embedded()), read.tls(), null).options();
+    assertEquals(Optional.of(Path.of("d")), options.directory());
+    assertEquals("rocksdb", options.storage());
+    assertEquals(Duration.ZERO, options.history());
   }
 
   @Test
@@ -267,12 +270,12 @@ final class BadPropertiesTest {
                     Map.entry(cluster + "LISTENADDRESS", "127.0.0.1:5"),
                     Map.entry(cluster + "JOIN", "http://127.0.0.1:1"))));
     OpenOptions options =
-        EmbeddedSettings.options(Objects.requireNonNull(read.embedded()), read.tls(), null);
+        EmbeddedSettings.setup(Objects.requireNonNull(read.embedded()), read.tls(), null).options();
     assertEquals(
-        new Bootstrap.Join(List.of(URI.create("http://127.0.0.1:1")), true),
-        options.member().bootstrap());
-    assertEquals(5, options.member().peerListen().getPort());
-    assertEquals(Duration.ofHours(1), options.maintenance().history());
+        new Bootstrap.Join(List.of(URI.create("http://127.0.0.1:1")), true, false),
+        options.bootstrap());
+    assertEquals(5, options.peerListen().getPort());
+    assertEquals(Duration.ofHours(1), options.history());
   }
 
   @Test

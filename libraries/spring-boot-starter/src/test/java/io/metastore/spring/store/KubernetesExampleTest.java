@@ -31,10 +31,10 @@ final class KubernetesExampleTest {
     PropertySource<?> service = parts.get(0);
     PropertySource<?> deployment = parts.get(1);
     EmbeddedSetup setup = settings(deployment);
-    AutoCluster cluster = setup.cluster().orElseThrow();
-    assertEquals("s3", setup.backups().getFirst().target().getScheme());
-    assertTrue(setup.backups().getFirst().restoresLostCluster());
-    assertTrue(setup.options().maintenance().history().isPositive());
+    AutoCluster cluster = setup.options().cluster().orElseThrow();
+    assertEquals("s3", setup.options().backups().getFirst().target().getScheme());
+    assertTrue(setup.options().backups().getFirst().restoresLostCluster());
+    assertTrue(setup.options().history().isPositive());
 
     String address = text(service, "metadata.name") + ":" + text(service, "spec.ports[0].port");
     assertEquals(List.of(address), cluster.addresses());
@@ -79,8 +79,7 @@ final class KubernetesExampleTest {
         .replace(name, new SystemEnvironmentPropertySource(name, variables));
     MetastoreProperties read = MetastoreProperties.of(environment);
     EmbeddedSetup alone =
-        EmbeddedSetup.of(
-            EmbeddedSettings.options(Objects.requireNonNull(read.embedded()), read.tls(), null));
+        EmbeddedSettings.setup(Objects.requireNonNull(read.embedded()), read.tls(), null);
     return OperationSettings.apply(
         AutoClusterBinding.of(environment, read).orElseThrow().apply(alone), environment);
   }

@@ -30,7 +30,9 @@ final class OperationSettingsTest {
     log.addAppender(lines);
     log.setLevel(Level.WARN);
     try {
-      assertEquals(List.of(), OperationSettings.apply(Metastore.inMemory(), environment).backups());
+      assertEquals(
+          List.of(),
+          OperationSettings.apply(Metastore.inMemory(), environment).options().backups());
     } finally {
       log.detachAppender(lines);
       log.setLevel(null);

@@ -1,4 +1,4 @@
-package io.metastore.api;
+package io.metastore.api.provider;
 
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

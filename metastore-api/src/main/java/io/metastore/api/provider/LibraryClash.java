@@ -1,4 +1,4 @@
-package io.metastore.api;
+package io.metastore.api.provider;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;

@@ -1,25 +1,24 @@
-package io.metastore.api;
+package io.metastore.api.provider;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.host.Causes;
-import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Lookup of the service providers behind {@link Metastore}. It asks the calling thread's class
- * loader first, then the one of this library.
+ * Lookup of the service providers. It asks the calling thread's class loader first, then the one of
+ * this library.
  *
  * <p>The first provider that is found is used. But MetaStore's own providers exist twice, plain and
  * relocated, and between these two the order of the class path does not decide (ADR 60).
  */
-final class Providers {
-  private static final String EMBEDDED = "metastore-embedded";
+public final class Providers {
   private static final Predicate<String> PLAIN =
       Pattern.compile("io\\.metastore\\.(raft\\.embedded|client)\\.\\w+").asMatchPredicate();
   private static final Predicate<String> RELOCATED =
@@ -30,45 +29,39 @@ final class Providers {
 
   private Providers() {}
 
-  /** Opens a store, as described for {@link Metastore#open}. */
-  static Metastore open(EmbeddedSetup setup) {
-    try {
-      EmbeddedProvider provider = embedded(setup.options());
-      return ContextLoader.seeing(provider.getClass(), () -> provider.openWith(setup));
-    } catch (LinkageError e) {
-      throw LibraryClash.refusal(e, EMBEDDED);
-    }
+  /**
+   * Makes a call to the provider of embedded stores.
+   *
+   * @param builtInTransport false if the members need another transport, which is a plug-in of the
+   *     plain provider
+   */
+  @SuppressWarnings("unchecked") // Each provider has the same type arguments.
+  public static <O, S, R> R embedded(
+      boolean builtInTransport, Function<EmbeddedProvider<O, S>, R> call) {
+    return call(
+        EmbeddedProvider.class,
+        builtInTransport ? RELOCATED : PLAIN,
+        "metastore-embedded",
+        provider -> call.apply((EmbeddedProvider<O, S>) provider));
   }
 
-  /** Restores a snapshot, as described for {@link Administration#restoreSnapshot}. */
-  static void restore(Path file, OpenOptions member, long revisionBump) {
-    try {
-      EmbeddedProvider provider = embedded(member);
-      ContextLoader.seeing(
-          provider.getClass(),
-          () -> {
-            provider.restore(file, member, revisionBump);
-            return file;
-          });
-    } catch (LinkageError e) {
-      throw LibraryClash.refusal(e, EMBEDDED);
-    }
+  /** Connects to servers. */
+  @SuppressWarnings("unchecked") // Each provider has the same type arguments.
+  public static <O, S> S connect(O options) {
+    return call(
+        RemoteProvider.class,
+        RELOCATED,
+        "metastore-client",
+        provider -> ((RemoteProvider<O, S>) provider).connect(options));
   }
 
-  private static EmbeddedProvider embedded(OpenOptions options) {
-    // Other transports are plug-ins of the plain provider.
-    boolean builtIn =
-        options.member().peerTransport().equals(OpenOptions.Member.alone().peerTransport());
-    return find(EmbeddedProvider.class, builtIn ? RELOCATED : PLAIN, EMBEDDED);
-  }
-
-  /** Connects to servers, as described for {@link Metastore#connect(ConnectOptions)}. */
-  static Metastore connect(RemoteSetup setup) {
+  private static <R> R call(
+      Class<?> service, Predicate<String> preferred, String module, Function<Object, R> call) {
     try {
-      RemoteProvider provider = find(RemoteProvider.class, RELOCATED, "metastore-client");
-      return ContextLoader.seeing(provider.getClass(), () -> provider.connectWith(setup));
+      Object provider = find(service, preferred, module);
+      return ContextLoader.seeing(provider.getClass(), () -> call.apply(provider));
     } catch (LinkageError e) {
-      throw LibraryClash.refusal(e, "metastore-client");
+      throw LibraryClash.refusal(e, module);
     }
   }
 

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,9 +40,7 @@ final class ClusterAsyncMap<K, V> implements AsyncMap<K, V> {
 
   @Override
   public Future<@Nullable V> get(K key) {
-    Bytes encoded = encode(key);
-    return orNull(
-        calls.batched(map, whole.name(), encoded, /* writes= */ false, m -> m.get(encoded)));
+    return orNull(onKey(key, /* writes= */ false, 0, MapEntries::get));
   }
 
   @Override
@@ -65,9 +65,7 @@ final class ClusterAsyncMap<K, V> implements AsyncMap<K, V> {
 
   @Override
   public Future<@Nullable V> remove(K key) {
-    Bytes encoded = encode(key);
-    return orNull(
-        calls.batched(map, whole.name(), encoded, /* writes= */ true, m -> m.remove(encoded)));
+    return orNull(onKey(key, /* writes= */ true, 0, MapEntries::remove));
   }
 
   @Override
@@ -124,10 +122,19 @@ final class ClusterAsyncMap<K, V> implements AsyncMap<K, V> {
 
   private <T> Future<T> call(K key, V value, Change<V, T> change) {
     Bytes v = encode(value);
-    Bytes k = encode(key);
-    return v.size() > BATCHED_BYTES_MAX
-        ? calls.write(new CallOrder.Target(whole.name(), k), () -> change.apply(map, k, v))
-        : calls.batched(map, whole.name(), k, /* writes= */ true, m -> change.apply(m, k, v));
+    return onKey(key, /* writes= */ true, v.size(), (m, k) -> change.apply(m, k, v));
+  }
+
+  private <T> Future<T> onKey(
+      K key, boolean writes, int valueBytes, BiFunction<MapEntries<V>, Bytes, T> action) {
+    Bytes given = encode(key);
+    Bytes sorted = ValueCodec.encodeKey(key);
+    if (valueBytes <= BATCHED_BYTES_MAX && given.equals(sorted)) {
+      return calls.batched(map, whole.name(), sorted, writes, m -> action.apply(m, sorted));
+    }
+    CallOrder.Target target = new CallOrder.Target(whole.name(), sorted);
+    Callable<T> alone = () -> action.apply(map, map.locate(given, sorted));
+    return writes ? calls.write(target, alone) : calls.read(target, alone);
   }
 
   private Bytes set(MapEntries<V> entries, Bytes key, Bytes value, long ttlSeconds) {

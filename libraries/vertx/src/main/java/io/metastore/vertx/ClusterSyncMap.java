@@ -2,11 +2,11 @@ package io.metastore.vertx;
 
 import static io.metastore.vertx.ValueCodec.encode;
 
+import io.metastore.api.Bytes;
 import io.vertx.core.Context;
 import java.util.AbstractMap;
 import java.util.Collections;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,16 +17,13 @@ import org.jspecify.annotations.Nullable;
 final class ClusterSyncMap<K, V> extends AbstractMap<K, V> {
   private final StoredMap<K, V> map;
   private final LongSupplier createdMax;
-  private final BooleanSupplier skipsPuts;
 
   /**
    * Creates a map.
    *
    * @param createdMax revision after which new entries are left out of the views; 0 for none
-   * @param skipsPuts true while puts are left out, because their caller repeats them later
    */
-  ClusterSyncMap(StoredMap<K, V> map, LongSupplier createdMax, BooleanSupplier skipsPuts) {
-    this.skipsPuts = skipsPuts;
+  ClusterSyncMap(StoredMap<K, V> map, LongSupplier createdMax) {
     this.map = map;
     this.createdMax = createdMax;
   }
@@ -39,9 +36,13 @@ final class ClusterSyncMap<K, V> extends AbstractMap<K, V> {
     return map;
   }
 
+  private Bytes locate(Object key) {
+    return blocking().locate(encode(key), ValueCodec.encodeKey(key));
+  }
+
   @Override
   public @Nullable V get(Object key) {
-    return blocking().get(encode(key)).orElse(null);
+    return blocking().get(locate(key)).orElse(null);
   }
 
   @Override
@@ -51,23 +52,20 @@ final class ClusterSyncMap<K, V> extends AbstractMap<K, V> {
 
   @Override
   public @Nullable V put(K key, V value) {
-    if (skipsPuts.getAsBoolean()) {
-      return null;
-    }
     return blocking()
-        .put(encode(key), encode(value), StoredMap.FOREVER)
+        .put(locate(key), encode(value), StoredMap.FOREVER)
         .map(map::value)
         .orElse(null);
   }
 
   @Override
   public @Nullable V putIfAbsent(K key, V value) {
-    return blocking().putIfAbsent(encode(key), encode(value), StoredMap.FOREVER).orElse(null);
+    return blocking().putIfAbsent(locate(key), encode(value), StoredMap.FOREVER).orElse(null);
   }
 
   @Override
   public @Nullable V remove(Object key) {
-    return blocking().remove(encode(key)).orElse(null);
+    return blocking().remove(locate(key)).orElse(null);
   }
 
   @Override

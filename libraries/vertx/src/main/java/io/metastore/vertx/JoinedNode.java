@@ -43,6 +43,7 @@ final class JoinedNode implements AutoCloseable {
   private final ClusterLocks locks;
   private final LeaderWait leaderWait;
   private final Vertx vertx;
+  private final FailoverMap failover;
 
   /** Joins, and blocks for that. After a failure, nothing is left running. */
   JoinedNode(
@@ -74,6 +75,12 @@ final class JoinedNode implements AutoCloseable {
     live.addListener(view);
     calls = new StoreCalls(vertx);
     locks = new ClusterLocks(store, ttl, calls);
+    // Vert.x takes an entry without a node for that of a dead node. So during an event, it must not
+    // see the entries of nodes that have joined after the event.
+    Map<String, String> entries =
+        new ClusterSyncMap<>(
+            new StoredMap<>(store, KeyLayout.SYNC_MAPS, FAILOVER_MAP), NodeView::eventRevision);
+    failover = new FailoverMap(entries, vertx, id, store, keys);
   }
 
   /** A full store does not stop the start, because this node may bring the remedy. */
@@ -149,14 +156,12 @@ final class JoinedNode implements AutoCloseable {
     return new ClusterAsyncMap<>(new StoredMap<>(store, KeyLayout.MAPS, name), calls, name);
   }
 
+  // Vert.x has chosen the types of its own map.
+  @SuppressWarnings("unchecked")
   <K, V> Map<K, V> syncMap(String name) {
-    // Vert.x takes an entry without a node for that of a dead node. So during an event, it must not
-    // see the entries of nodes that have joined after the event.
-    return new ClusterSyncMap<>(
-        new StoredMap<>(store, KeyLayout.SYNC_MAPS, name),
-        name.equals(FAILOVER_MAP) ? NodeView::eventRevision : () -> 0,
-        // Vert.x writes its own entry again when it sees this node join.
-        () -> name.equals(FAILOVER_MAP) && keys.isDeferring());
+    return name.equals(FAILOVER_MAP)
+        ? (Map<K, V>) failover
+        : new ClusterSyncMap<>(new StoredMap<>(store, KeyLayout.SYNC_MAPS, name), () -> 0);
   }
 
   Counter counter(String name) {

@@ -7,6 +7,7 @@ package io.metastore.vertx;
  *   live/nodes/NODE                          empty
  *   live/addresses/NODE                      host, port and metadata of the event bus, as JSON
  *   live/consumers/ADDRESS/NODE/SEQUENCE     empty
+ *   taken-over/NODE/DEPLOYMENT               empty; on the lease of the node that runs it now
  *   maps/NAME/KEY, sync-maps/NAME/KEY        see ValueCodec
  *   locks/NAME/LEASE
  *   counters/NAME
@@ -20,6 +21,7 @@ final class KeyLayout {
   static final String NODES = LIVE + "nodes/";
   static final String ADDRESSES = LIVE + "addresses/";
   static final String CONSUMERS = LIVE + "consumers/";
+  static final String TAKEN_OVER = "taken-over/";
   static final String MAPS = "maps/";
   static final String SYNC_MAPS = "sync-maps/";
   static final String LOCKS = "locks/";

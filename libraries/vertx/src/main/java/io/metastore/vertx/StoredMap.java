@@ -53,6 +53,14 @@ final class StoredMap<K, V> implements MapEntries<V> {
     return store.get(key).map(this::value);
   }
 
+  /**
+   * Returns the key of an entry. Releases up to 0.8.0 have stored the fields of JSON in the given
+   * order, and such an entry stays where it is.
+   */
+  Bytes locate(Bytes given, Bytes sorted) {
+    return given.equals(sorted) || entry(given).isPresent() ? given : sorted;
+  }
+
   Optional<KeyValue> entry(Bytes key) {
     return store.get(key);
   }

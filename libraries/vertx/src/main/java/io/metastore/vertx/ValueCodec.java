@@ -9,10 +9,16 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InvalidClassException;
+import java.io.ObjectInputFilter;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Translation of the keys and values of maps into bytes. The first byte says what follows. Classes
@@ -29,7 +35,35 @@ final class ValueCodec {
 
   private static final byte SERIALIZABLE = 'o';
 
+  /** The JDK's values and collections, which run no code that their bytes choose. */
+  private static final ObjectInputFilter PLAIN =
+      ObjectInputFilter.Config.createFilter(
+          "java.lang.*;java.math.*;java.time.**;java.util.*;java.util.concurrent.*;"
+              + "java.util.concurrent.atomic.*;java.net.URI;java.sql.Date;java.sql.Timestamp");
+
   private ValueCodec() {}
+
+  /** Returns the bytes of a key, which are the same for each order of the fields in JSON. */
+  static Bytes encodeKey(Object key) {
+    boolean json = key.getClass() == JsonObject.class || key.getClass() == JsonArray.class;
+    return encode(json ? sorted(key) : key);
+  }
+
+  private static Object sorted(Object json) {
+    return switch (json) {
+      case JsonObject object -> sorted(object.getMap());
+      case JsonArray array -> sorted(array.getList());
+      case Map<?, ?> fields -> {
+        Map<String, @Nullable Object> byName = new TreeMap<>();
+        fields.forEach(
+            (name, value) -> byName.put(name.toString(), value == null ? null : sorted(value)));
+        yield new JsonObject(byName);
+      }
+      case List<?> items ->
+          new JsonArray(items.stream().map(item -> item == null ? null : sorted(item)).toList());
+      default -> json;
+    };
+  }
 
   /**
    * Returns the bytes of an object.
@@ -109,6 +143,11 @@ final class ValueCodec {
   private static Object readSerializable(Buffer body) throws IOException, ClassNotFoundException {
     try (ObjectInputStream in = new ContextObjects(new ByteArrayInputStream(body.getBytes()))) {
       return in.readObject();
+    } catch (InvalidClassException e) {
+      // The stream has wrapped the explanation of the filter.
+      throw e.getCause() instanceof IllegalStateException refusal
+          ? new IOException(refusal.getMessage(), e)
+          : e;
     }
   }
 
@@ -122,6 +161,21 @@ final class ValueCodec {
   private static final class ContextObjects extends ObjectInputStream {
     ContextObjects(InputStream in) throws IOException {
       super(in);
+      // The filter of the JVM can allow further classes, and forbid the plain ones.
+      ObjectInputFilter allowed =
+          ObjectInputFilter.rejectUndecidedClass(
+              ObjectInputFilter.merge(PLAIN, getObjectInputFilter()));
+      setObjectInputFilter(info -> explained(allowed.checkInput(info), info.serialClass()));
+    }
+
+    private static ObjectInputFilter.Status explained(
+        ObjectInputFilter.Status status, @Nullable Class<?> type) {
+      if (status == ObjectInputFilter.Status.REJECTED && type != null) {
+        throw new IllegalStateException(
+            "the class %s is not allowed in maps; if you trust it, add it to -Djdk.serialFilter"
+                .formatted(type.getTypeName()));
+      }
+      return status;
     }
 
     @Override

@@ -26,6 +26,7 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.eventbus.MessageConsumer;
+import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Counter;
 import io.vertx.core.shareddata.Lock;
@@ -41,6 +42,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -48,6 +50,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that lose their lease, their connection or their store. */
 @Tag("examples")
@@ -116,6 +120,45 @@ final class FaultsIT {
       Await.until("the verticle runs", () -> cut.vertx().deploymentIDs().size() == 1);
       Await.until("both nodes", () -> cut.manager().getNodes().size() == 2);
       assertEquals(List.of(), entries(store, KeyLayout.CONSUMERS + "removed/"));
+    }
+  }
+
+  /** Counts its starts. */
+  public static final class Counted extends VerticleBase {
+    @Override
+    public Future<?> start() {
+      return vertx.sharedData().getLocalCounter("starts").compose(Counter::incrementAndGet);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void verticleRunsOnceAfterItsNodeHasReturned(boolean takenOver, TestStore test)
+      throws IOException {
+    int port = URI.create(test.endpoint()).getPort();
+    try (Link link = Link.open(loopback(0), loopback(port));
+        Metastore far = Metastore.remote("http://127.0.0.1:" + link.address().getPort()).connect();
+        nodes) {
+      Node cut = nodes.start(far, SHORT, new VertxOptions().setHAEnabled(true));
+      Node other = nodes.start(test.client(), LONG, new VertxOptions().setHAEnabled(takenOver));
+      Counter starts = await(cut.vertx().sharedData().getLocalCounter("starts"));
+      var options = new DeploymentOptions().setHa(true);
+      await(cut.vertx().deployVerticle(Counted.class.getName(), options));
+
+      link.setFault(new LinkFault.Cut());
+      Await.until("the verticle stops", () -> cut.vertx().deploymentIDs().isEmpty());
+      Await.until("the node is gone", () -> other.manager().getNodes().size() == 1);
+      Map<String, String> listed = other.manager().getSyncMap(FAILOVER_MAP);
+      Await.until("the failover", () -> !takenOver || !listed.containsKey(cut.id()));
+      String before = listed.get(cut.id());
+      link.setFault(new LinkFault.None());
+
+      Await.until("Vert.x starts it again", () -> await(starts.get()) >= 2);
+      int here = takenOver ? 0 : 1;
+      Await.until("a new entry", () -> !Objects.equals(before, listed.get(cut.id())));
+      Await.until("one deployment", () -> cut.vertx().deploymentIDs().size() == here);
+      assertEquals(1 - here, other.vertx().deploymentIDs().size());
+      assertEquals(here, new JsonObject(listed.get(cut.id())).getJsonArray("verticles").size());
     }
   }
 

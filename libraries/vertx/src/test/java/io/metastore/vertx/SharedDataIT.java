@@ -25,10 +25,15 @@ import io.vertx.core.shareddata.Counter;
 import io.vertx.core.shareddata.Lock;
 import io.vertx.core.shareddata.SharedData;
 import io.vertx.core.spi.cluster.RegistrationInfo;
+import java.io.Serializable;
+import java.math.BigDecimal;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -165,6 +170,41 @@ final class SharedDataIT {
     assertNull(await(map.get("key")));
     assertThrows(
         IllegalArgumentException.class, () -> map.put("key", new ArrayList<>(List.of(store))));
+  }
+
+  @Test
+  void equalJsonIsOneKeyAndKeysOfEarlierReleasesStay(Metastore store) {
+    Node node = nodes.start(store);
+    AsyncMap<JsonObject, String> map = await(node.vertx().sharedData().getAsyncMap("m"));
+    JsonObject one = new JsonObject("{\"b\":[{\"y\":null,\"x\":1}],\"a\":2}");
+    JsonObject other = new JsonObject("{\"a\":2,\"b\":[{\"x\":1,\"y\":null}]}");
+    await(map.put(one, "first"));
+    assertEquals("first", await(map.putIfAbsent(other, "second")));
+    assertEquals("first", await(map.remove(one)));
+
+    nodes.keys(store).put("maps/m/j" + one.encode(), "sold");
+    assertEquals("old", await(map.replace(one, "new")));
+    assertEquals(Map.of(one, "new"), await(map.entries()));
+    assertEquals("new", await(map.remove(one)));
+    assertEquals(0, await(map.size()));
+
+    Map<JsonObject, String> sync = node.manager().getSyncMap("m");
+    sync.put(other, "first");
+    assertEquals("first", sync.get(one));
+  }
+
+  private record Order(int number) implements Serializable {}
+
+  @Test
+  void onlyPlainAndAllowedClassesAreDeserialized(Metastore store) {
+    AsyncMap<String, Object> map = await(nodes.start(store).vertx().sharedData().getAsyncMap("m"));
+    Object plain = new HashMap<>(Map.of(UUID.randomUUID(), List.of(BigDecimal.TEN, Instant.EPOCH)));
+    await(map.put("plain", plain));
+    await(map.put("own", new ArrayList<>(List.of(new Order(1)))));
+
+    assertEquals(plain, await(map.get("plain")));
+    String refusal = String.valueOf(failure(map.get("own")).getMessage());
+    assertTrue(refusal.contains("$Order is not allowed"), refusal);
   }
 
   @Test

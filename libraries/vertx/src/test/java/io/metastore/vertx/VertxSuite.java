@@ -15,6 +15,7 @@ import io.vertx.tests.ha.HATest;
 import io.vertx.tests.shareddata.ClusteredAsyncMapTest;
 import io.vertx.tests.shareddata.ClusteredAsynchronousLockTest;
 import io.vertx.tests.shareddata.ClusteredSharedCounterTest;
+import java.io.ObjectInputFilter;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -42,6 +43,11 @@ abstract class VertxSuite {
 
   // JUnit 4 creates the instances of the suite's classes. One test runs at a time.
   private static volatile Supplier<ClusterManager> managers = MetastoreClusterManager::new;
+
+  static {
+    // The suite keeps objects of its own classes in maps.
+    ObjectInputFilter.Config.setSerialFilter(ObjectInputFilter.Config.createFilter("io.vertx.**"));
+  }
 
   /** Returns the stores of one cluster. The nodes of a test use them in turn. */
   abstract List<Metastore> stores();

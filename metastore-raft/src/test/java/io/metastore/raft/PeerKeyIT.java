@@ -12,6 +12,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.metastore.api.AutoCluster;
 import io.metastore.api.file.FileTrees;
+import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.member.PeerKeyTable;
 import io.metastore.core.message.AuthCommand;
@@ -26,6 +27,7 @@ import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.lifecycle.ReadinessState.Need;
 import io.metastore.raft.options.ClusterEntry;
 import io.metastore.raft.options.ClusterOptions;
+import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.PeerAccess;
 import io.metastore.raft.options.PeerUrls;
@@ -277,6 +279,47 @@ final class PeerKeyIT {
       until("no leader", () -> !cluster.node("n1").consensus().hasLeader());
       assertServes(
           cluster.adopt("n2", Node.start(with(cluster.joining("n2", Set.of("n1")), true, "pw"))));
+    }
+  }
+
+  @Test
+  void aMemberWithoutALeaderTakesAPasswordOnlyFromAVoter() throws Exception {
+    try (TestCluster cluster = closedCluster(2)) {
+      setPassword(cluster, List.of("n1", "n2"), "old");
+      MemberOptions outsider = with(cluster.replica("r1"), true, "old").member();
+      cluster.stop("n2");
+      // The others of a larger cluster might replace the password now.
+      until("no leader", () -> !cluster.node("n1").consensus().hasLeader());
+      LocalPeer asker = LocalPeer.unsecured(Greeting.STRANGER);
+      asker.keys().setMember(outsider, () -> true);
+      assertGetsNoKey(asker, cluster, "only a voter may use the password");
+    }
+  }
+
+  @Test
+  void theOnlyVoterKeepsTheKeyThatItsReplicaHas() throws Exception {
+    try (TestCluster cluster = TestCluster.startForReplicas(temp, 1)) {
+      Nodes.put(cluster.node("n1"), "secret", "1");
+      Node replica = cluster.adopt("r1", Node.start(cluster.replica("r1")));
+      assertServes(replica);
+      ClusterAuthIT.enable(cluster.node("n1"));
+      awaitClosed(cluster);
+      cluster.stop("n1");
+      Path file = cluster.data("n1").resolve("peer-key");
+      Files.delete(file);
+      Nodes.put(cluster.start("n1"), "meanwhile", "1");
+      long id = cluster.node("n1").consensus().memberId();
+      PublishedViews views = Nodes.views(cluster.node("n1"));
+      until(
+          "the report of the loss",
+          () -> views.query(view -> PeerKeyTable.holder(view, id)).getFingerprint().isEmpty());
+
+      cluster.stop("n1");
+      Files.deleteIfExists(file);
+      Files.copy(cluster.data("r1").resolve("peer-key"), file);
+      cluster.start("n1");
+      awaitClosed(cluster);
+      assertEquals(List.of("meanwhile", "secret"), Nodes.keys(replica));
     }
   }
 

@@ -41,7 +41,8 @@ import java.util.function.BooleanSupplier;
  * </ul>
  *
  * <p>A member without a leader decides by its own store, because the node that asks may be the
- * voter that an election needs.
+ * voter that an election needs. Its store may have a replaced password, so it gives the key for a
+ * password only to a process that listens at the peer URL of a voter.
  *
  * <p>Thread-safe. Each answer is made by a task of its own, so {@link #answer} does not block.
  */
@@ -135,7 +136,8 @@ public final class KeyIssuer implements Keyring.Issuer {
     if (node.hasOtherToken()) {
       return KeyAnswer.newBuilder().setRefusal(OTHER_TOKEN);
     }
-    if (!isStoreRecent()) {
+    boolean hasLeader = consensus.status().hasLeader();
+    if (!(hasLeader ? catchUp() : readable.getAsBoolean())) {
       return later("it has not caught up with its cluster");
     }
     KeyTable table = KeyTable.read(views);
@@ -144,7 +146,7 @@ public final class KeyIssuer implements Keyring.Issuer {
     }
     Optional<ByteString> hash = rootHash();
     if (hash.isPresent() && !node.request().getSealedPassword().isEmpty()) {
-      return check(node, hash.get(), host);
+      return hasLeader ? check(node, hash.get(), host) : checkVoter(node, hash.get(), host, table);
     }
     Optional<Member> invited =
         table.members().stream()
@@ -160,10 +162,7 @@ public final class KeyIssuer implements Keyring.Issuer {
     return invited.isPresent() ? answer : refusal(NO_CREDENTIAL);
   }
 
-  private boolean isStoreRecent() throws InterruptedException {
-    if (!consensus.status().hasLeader()) {
-      return readable.getAsBoolean();
-    }
+  private boolean catchUp() throws InterruptedException {
     try {
       var unused = consensus.readBarrier().await(BARRIER_MAX).get();
       return true;
@@ -196,17 +195,37 @@ public final class KeyIssuer implements Keyring.Issuer {
     }
   }
 
+  private KeyAnswer.Builder checkVoter(
+      KeyApplicant node, ByteString hash, InetAddress host, KeyTable table)
+      throws InterruptedException {
+    Optional<Member> voter =
+        table.members().stream()
+            .filter(member -> !member.getIsLearner() && hasUrlOf(node, member))
+            .findFirst();
+    if (voter.isEmpty()) {
+      return later("it has no leader, and so only a voter may use the password of root");
+    }
+    if (!node.request().getListening()) {
+      return KeyAnswer.newBuilder().setListen(true);
+    }
+    KeyAnswer.Builder checked = check(node, hash, host);
+    return checked.getSealedKey().isEmpty() ? checked : deliver(node, voter.get());
+  }
+
   /** Returns true if a node claims to be a member. Only the delivery shows whether it is. */
   private static boolean isOf(KeyApplicant node, Member member) {
     if (member.getID() == node.request().getMember()) {
       return true;
     }
     // A server publishes its client URLs at its first start.
-    return member.getClientURLsCount() == 0
-        && node.request().getPeerUrlsList().stream()
-            .limit(URLS_MAX)
-            .map(URI::create)
-            .anyMatch(url -> PeerUrls.of(member).stream().anyMatch(own -> areSame(url, own)));
+    return member.getClientURLsCount() == 0 && hasUrlOf(node, member);
+  }
+
+  private static boolean hasUrlOf(KeyApplicant node, Member member) {
+    return node.request().getPeerUrlsList().stream()
+        .limit(URLS_MAX)
+        .map(URI::create)
+        .anyMatch(url -> PeerUrls.of(member).stream().anyMatch(own -> areSame(url, own)));
   }
 
   private static boolean areSame(URI one, URI other) {

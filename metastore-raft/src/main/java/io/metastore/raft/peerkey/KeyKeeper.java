@@ -304,8 +304,8 @@ public final class KeyKeeper {
       LogLine.warn(LOG)
           .addKeyValue("name", options.member().name())
           .log(
-              "the file peer-key in the data directory is missing or damaged; if this member does"
-                  + " not become ready, stop it and copy that file from another member");
+              "the file peer-key in the data directory is missing or damaged; if this member"
+                  + " stays cut off from the others, stop it and copy that file from one of them");
     }
   }
 

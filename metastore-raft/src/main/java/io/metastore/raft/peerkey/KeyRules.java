@@ -9,7 +9,7 @@ import java.util.Set;
  * <ol>
  *   <li>A key is required only after a majority of the voters has stored it. So every quorum has a
  *       member that can give the key to the others.
- *   <li>A required key is never replaced, unless the only voter has lost it.
+ *   <li>A required key is never replaced, unless the only member has lost it.
  *   <li>While clients need a credential and a majority works, a key is required before long.
  * </ol>
  *
@@ -44,7 +44,7 @@ record KeyRules(
     }
     if (!own.equals(table.key().getFingerprint())) {
       // The maker of a provisional key may have failed before anybody else had the key.
-      boolean lost = table.key().getRequired() ? voters.size() == 1 : waited;
+      boolean lost = table.key().getRequired() ? table.holders().size() == 1 : waited;
       return lost ? Step.MAKE : Step.WAIT;
     }
     if (table.key().getRequired()) {

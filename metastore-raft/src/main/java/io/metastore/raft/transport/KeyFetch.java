@@ -130,23 +130,27 @@ public final class KeyFetch {
     Optional<Secret> credential = keys.token();
     credential.ifPresent(
         token -> request.setSealedByToken(token.seal(CREDENTIAL, nonce, ByteString.EMPTY)));
+    CompletableFuture<KeyDelivery> delivery = new CompletableFuture<>();
+    awaited.put(nonce, delivery);
     KeyAnswer answer = ask(member, request);
     byte[] salt = answer.getSalt().toByteArray();
     if (answer.getListen()) {
-      CompletableFuture<KeyDelivery> delivery = new CompletableFuture<>();
-      awaited.put(nonce, delivery);
       answer = askListening(own, member, request.clone().setListening(true));
-      if (delivery.isDone()) {
-        return held(delivery.join().getKey(), delivery.join().getRequired());
-      }
     }
-    if (password.isPresent() && salt.length > 0 && answer.getSealedKey().isEmpty()) {
+    boolean given = delivery.isDone() || !answer.getSealedKey().isEmpty();
+    if (password.isPresent() && salt.length > 0 && !given) {
       credential = root.hash(password.get(), salt).map(ByteString::copyFrom).map(Secret::new);
       if (credential.isPresent()) {
         ByteString text = ByteString.copyFromUtf8(password.get());
         answer =
             ask(member, request.setSealedPassword(credential.get().seal(CREDENTIAL, nonce, text)));
+        if (answer.getListen()) {
+          answer = askListening(own, member, request.setListening(true));
+        }
       }
+    }
+    if (delivery.isDone()) {
+      return held(delivery.join().getKey(), delivery.join().getRequired());
     }
     if (!answer.getRefusal().isEmpty()) {
       throw new ProtocolException(answer.getRefusal());

@@ -44,7 +44,8 @@ record OtherMembers(PeerServer peers) {
 
   /**
    * Returns true if this member knows no others, but a member of its cluster demands the peer key.
-   * That member sends no introduction, which would show that this directory is an older copy.
+   * That member sends no introduction, which would show that this directory is an older copy. A
+   * known replica shows only that this member has lost its key file.
    */
   boolean isAloneByMistake() {
     PeerSettings settings = peers.settings();
@@ -53,6 +54,7 @@ record OtherMembers(PeerServer peers) {
         .key()
         .demander()
         .filter(other -> !settings.member().removals().isRemoved(other.member()))
+        .filter(other -> !peers.senders().isReplica(RatisIds.peer(other.member())))
         .filter(other -> targets().isEmpty())
         .isPresent();
   }

@@ -7,6 +7,7 @@ import ch.qos.logback.core.rolling.RolloverFailure;
 import io.metastore.api.file.PrivateFiles;
 import io.metastore.api.file.UnixFile;
 import io.metastore.app.config.AuditOptions;
+import io.metastore.raft.directory.ForeignLinks;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -61,6 +62,7 @@ final class AuditFile implements AuditTarget {
   }
 
   private static FileChannel open(Path path) throws IOException {
+    ForeignLinks.refuse(path);
     if (Files.notExists(path)) {
       PrivateFiles.openForGroup(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND).close();
       UnixFile.leaveToOwner(path);

@@ -2,6 +2,7 @@ package io.metastore.app.logging;
 
 import io.metastore.api.file.UnixFile;
 import io.metastore.app.config.value.LogRotation;
+import io.metastore.raft.directory.ForeignLinks;
 import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -63,6 +64,7 @@ final class RotatingFile extends OutputStream {
 
   /** Opens a log file. One that root creates goes to the owner of its folder. */
   static OutputStream append(Path file) throws IOException {
+    ForeignLinks.refuse(file);
     if (Files.notExists(file)) {
       new FileOutputStream(file.toFile(), true).close();
       UnixFile.leaveToOwner(file);

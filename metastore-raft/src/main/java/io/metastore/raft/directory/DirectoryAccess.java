@@ -52,6 +52,7 @@ public final class DirectoryAccess {
       if (denied.isPresent()) {
         throw refusal(directory, denied.get(), trees(directory), "");
       }
+      ForeignLinks.refuseIn(directory);
     } catch (IOException e) {
       throw DataDirectory.unusable(directory, "cannot be read", e);
     }

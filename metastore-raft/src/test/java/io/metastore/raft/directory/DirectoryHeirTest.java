@@ -1,17 +1,24 @@
 package io.metastore.raft.directory;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.metastore.raft.options.RaftLogOptions;
+import io.metastore.raft.options.StartException;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Root runs a member in the directory of a user, who gets only the member's files. */
 @SuppressWarnings("try") // The directory is only held open.
@@ -58,6 +65,31 @@ final class DirectoryHeirTest {
       replaceByLink("data", "system");
     }
     assertEquals(0, owner("system/log/secret"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "data/lock,system/log/secret",
+    "data/last-run,system/missing",
+    "data/log,system/log",
+    "wal/2/lock,system/log/secret"
+  })
+  void rootFollowsNoLinkOfTheUserToOtherFiles(String name, String target) throws Exception {
+    open().close();
+    Path link = temp.resolve(name);
+    Files.deleteIfExists(link);
+    Files.createSymbolicLink(link, temp.resolve(target));
+    Files.setAttribute(link, "unix:uid", USER, LinkOption.NOFOLLOW_LINKS);
+
+    String refusal = String.valueOf(assertThrows(StartException.class, this::open).getMessage());
+    assertTrue(refusal.contains("chown -h 0"), refusal);
+  }
+
+  @Test
+  void rootFollowsTheLinkToTheMembersLogWhoeverOwnsIt() throws Exception {
+    open().close();
+    Files.setAttribute(temp.resolve("wal/2"), "unix:uid", 0);
+    assertDoesNotThrow(() -> open().close());
   }
 
   @Test

@@ -28,10 +28,12 @@ public final class AuditLine {
   }
 
   private final Map<String, Object> fields = new LinkedHashMap<>();
+  private final Outcome outcome;
   private boolean lowPriority;
 
   /** Begins a line with the present time, and without a user, an address or a key. */
   public AuditLine(String action, Outcome outcome) {
+    this.outcome = outcome;
     with("time", TIME.format(Instant.now())).with("user", "").with("address", "");
     with("action", action).with("key", "").with("outcome", outcome.name().toLowerCase(Locale.ROOT));
   }
@@ -49,6 +51,11 @@ public final class AuditLine {
 
   boolean hasLowPriority() {
     return lowPriority;
+  }
+
+  /** Returns true for the line of a client's request that had no effect. */
+  boolean isRefusal() {
+    return lowPriority && (outcome == Outcome.DENIED || outcome == Outcome.FAILED);
   }
 
   byte[] encode() {

@@ -34,6 +34,7 @@ public final class AuditWriter implements AuditLog {
   // An empty array ends the thread.
   private final BlockingQueue<byte[]> queue = new LinkedBlockingQueue<>();
   private final Semaphore freeBytes = new Semaphore(QUEUE_BYTES_MAX);
+  private final RefusalBudget refusals = new RefusalBudget(System.nanoTime());
   private final TaskScope scope =
       TaskScope.open("audit", failure -> LOG.error("audit log has stopped", failure));
   private final AuditTarget file;
@@ -51,7 +52,7 @@ public final class AuditWriter implements AuditLog {
         new Instruments(registry)
             .counter(
                 "metastore_audit_lines_lost_total",
-                "Lines that the audit log lacks because its disk was too slow, full or broken.");
+                "Lines that the audit log lacks because of a flood of refusals, or because its disk was too slow, full or broken.");
   }
 
   /**
@@ -88,7 +89,9 @@ public final class AuditWriter implements AuditLog {
   public void add(AuditLine line) {
     byte[] bytes = line.encode();
     boolean admitted = !line.hasLowPriority() || freeBytes.availablePermits() > RESERVED_BYTES;
-    if (admitted && freeBytes.tryAcquire(bytes.length)) {
+    if (admitted
+        && (!line.isRefusal() || refusals.tryTake(bytes.length, System.nanoTime()))
+        && freeBytes.tryAcquire(bytes.length)) {
       queue.add(bytes);
     } else {
       lost.inc();

@@ -335,6 +335,18 @@ final class AuditLogTest {
   }
 
   @Test
+  void refusalsPushNoLineOutOfTheLog() throws Exception {
+    start("audit-log-max-size=1MiB", "audit-log-keep=1");
+    enableAuthentication();
+    for (int i = 0; i < 500; i++) {
+      assertEquals(401, server.send("GET", "/kv/" + "%01".repeat(1000)).status());
+    }
+    server.close();
+    Path rotated = Path.of(log() + ".1");
+    assertTrue(Files.readString(Files.exists(rotated) ? rotated : log()).contains("AuthEnable"));
+  }
+
+  @Test
   void failedWritesAreCountedAndTheLogRecovers() throws Exception {
     start("audit-log-prefixes=*");
     Files.delete(log());

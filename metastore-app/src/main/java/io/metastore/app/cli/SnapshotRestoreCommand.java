@@ -264,6 +264,11 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
         etcdWal == null ? EtcdDirectory.open(file) : EtcdDirectory.open(file, etcdWal)) {
       // The directory of a stopped etcd is moved, and lacks no write.
       print(restore, restore.run(etcd.contents(), bumpRevision));
+      if (etcd.hasV2Keys()) {
+        out.println(
+            "Clients have written keys by etcd's v2 API, which are not imported. Keep etcd's"
+                + " directory. To import them, run `etcdctl migrate` of etcd 3.4 on a copy first.");
+      }
       int members = etcd.members();
       if (members > 1) {
         out.println(

@@ -30,11 +30,19 @@ public final class EtcdDirectory implements Closeable {
   /** Name of a file of the log: its number, and the index of its first entry. */
   private static final Pattern WAL_FILE = Pattern.compile("[0-9a-f]{16}-[0-9a-f]{16}\\.wal");
 
+  private final Path snapshots;
+  private final List<Path> log;
   // The newest file of the log, with the lock.
   private final FileChannel locked;
   private final EtcdFile database;
 
-  private EtcdDirectory(FileChannel locked, EtcdFile database) {
+  private interface Reader {
+    void add(WalFile.Item item) throws InvalidProtocolBufferException;
+  }
+
+  private EtcdDirectory(Path snapshots, List<Path> log, FileChannel locked, EtcdFile database) {
+    this.snapshots = snapshots;
+    this.log = log;
     this.locked = locked;
     this.database = database;
   }
@@ -92,7 +100,8 @@ public final class EtcdDirectory implements Closeable {
         throw new BackupException(
             directory + " is in use by a running etcd: stop it, or use metastore migrate");
       }
-      return new EtcdDirectory(locked, complete(file, files, locked));
+      return new EtcdDirectory(
+          file.resolveSibling(""), files, locked, complete(file, files, locked));
     } catch (IOException | RuntimeException e) {
       locked.close();
       throw e;
@@ -117,7 +126,7 @@ public final class EtcdDirectory implements Closeable {
       long applied = database.header().getAppliedIndex();
       WalTail tail = new WalTail(database.header());
       try {
-        read(from(applied + 1, files), newest, tail);
+        read(from(applied + 1, files), newest, tail::add);
       } catch (BackupException e) {
         throw new BackupException(
             e.getMessage()
@@ -163,22 +172,22 @@ public final class EtcdDirectory implements Closeable {
     return Long.parseUnsignedLong(name, name.indexOf('-') + 1, name.indexOf('.'), 16);
   }
 
-  private static void read(List<Path> files, FileChannel newest, WalTail tail) throws IOException {
+  private static void read(List<Path> files, FileChannel newest, Reader reader) throws IOException {
     WalFile before = null;
     for (Path path : files.subList(0, files.size() - 1)) {
       try (FileChannel older = FileChannel.open(path, StandardOpenOption.READ)) {
         before = new WalFile(path, older, before, false);
-        read(path, before, tail);
+        read(path, before, reader);
       }
     }
     // Not opened again: closing any descriptor of a file ends the lock.
-    read(files.getLast(), new WalFile(files.getLast(), newest, before, true), tail);
+    read(files.getLast(), new WalFile(files.getLast(), newest, before, true), reader);
   }
 
-  private static void read(Path path, WalFile file, WalTail tail) throws IOException {
+  private static void read(Path path, WalFile file, Reader reader) throws IOException {
     try {
       for (Optional<WalFile.Item> item = file.next(); item.isPresent(); item = file.next()) {
-        tail.add(item.get());
+        reader.add(item.get());
       }
     } catch (InvalidProtocolBufferException e) {
       throw new BackupException(path + " has an unreadable record (" + e.getMessage() + ")");
@@ -188,6 +197,18 @@ public final class EtcdDirectory implements Closeable {
   /** Returns the contents. They are valid until this is closed. */
   public BackupSource contents() {
     return database;
+  }
+
+  /** Returns true if clients have written keys by the v2 API. The contents lack those keys. */
+  public boolean hasV2Keys() throws IOException {
+    V2Keys keys = new V2Keys();
+    keys.addSnapshots(snapshots);
+    try {
+      read(log, locked.position(0), keys::add);
+    } catch (BackupException e) {
+      // The damage is in a file that the database has made obsolete, so it stops no import.
+    }
+    return keys.found();
   }
 
   /** Returns the number of members in etcd's cluster. */

@@ -76,6 +76,19 @@ final class EtcdDirectoryTest {
     assertRefused("is older than the database");
   }
 
+  @ParameterizedTest
+  @CsvSource({"/0/version,/0/members,false", "/1/key,/0/members,true", "/0/version,/1/key,true"})
+  void keysOfTheV2ApiAreFoundInTheLogAndInSnapshots(String logged, String saved, boolean found)
+      throws IOException {
+    ByteString method = field(2, ByteString.copyFromUtf8("PUT"));
+    wal.entry(APPLIED + 1, method.concat(field(3, ByteString.copyFromUtf8(logged))));
+    wal.cut(APPLIED + 2);
+    Files.writeString(database.resolveSibling("1-1.snap"), "{\"Path\":\"" + saved + "\"}");
+    try (EtcdDirectory etcd = EtcdDirectory.open(directory)) {
+      assertEquals(found, etcd.hasV2Keys());
+    }
+  }
+
   /** Adds records: a word each, some with a number. */
   private void write(String records) throws IOException {
     long index = APPLIED + 1;

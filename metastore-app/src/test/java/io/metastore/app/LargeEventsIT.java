@@ -1,10 +1,13 @@
 package io.metastore.app;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -49,6 +52,25 @@ final class LargeEventsIT {
       for (Future<Long> line : lines) {
         assertEquals(VALUES, line.get() / VALUE.length());
       }
+    } finally {
+      http.shutdownNow();
+    }
+  }
+
+  @Test
+  void aLargerRevisionEndsTheWatchOfAClientThatMayNotJoinFragments(@TempDir Path folder)
+      throws Exception {
+    try (ServerProcess server = ServerProcess.start(folder, "--memory-limit=384MiB")) {
+      for (int i = 0; i < 2 * VALUES; i++) {
+        post(server, "kv/put", "{'key':'" + (1000 + i) + "','value':'" + VALUE + "'}").close();
+      }
+      InputStream watch =
+          post(server, "watch", "{'create_request':{" + ALL_KEYS + ",'prev_kv':true}}");
+      assertTrue(lineBytes(watch) > 0);
+      post(server, "kv/deleterange", "{" + ALL_KEYS + "}").close();
+
+      String next = new BufferedReader(new InputStreamReader(watch, UTF_8)).readLine();
+      assertTrue(next.contains("compact_revision"), () -> next.length() + " characters");
     } finally {
       http.shutdownNow();
     }

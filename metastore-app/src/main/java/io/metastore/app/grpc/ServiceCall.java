@@ -29,6 +29,10 @@ public final class ServiceCall<Q, R> extends ServerCall<Q, R> {
   public static final Attributes.Key<Boolean> CONFIRMS_PROGRESS =
       Attributes.Key.create("confirms-progress");
 
+  /** Marks a call of the REST API, whose watches take a large revision in fragments. */
+  public static final Attributes.Key<Boolean> JOINS_FRAGMENTS =
+      Attributes.Key.create("joins-fragments");
+
   /** Client of a call. It gets the responses one at a time. */
   public interface Receiver<R> {
     /** Takes a response. */

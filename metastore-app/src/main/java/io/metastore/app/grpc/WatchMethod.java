@@ -224,6 +224,12 @@ final class WatchMethod extends ServedCall<WatchRequest, WatchResponse>
   }
 
   @Override
+  public boolean joinsFragments() {
+    boolean ofRestApi = call.getAttributes().get(ServiceCall.JOINS_FRAGMENTS) != null;
+    return ofRestApi || RequestHeaders.isGoClient(headers) || RequestHeaders.isOurClient(headers);
+  }
+
+  @Override
   public boolean isReady() {
     return call.isReady();
   }

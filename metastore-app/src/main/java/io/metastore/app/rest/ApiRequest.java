@@ -248,6 +248,7 @@ final class ApiRequest implements HttpListener {
     Attributes.Builder attributes =
         Attributes.newBuilder()
             .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, client.address())
+            .set(ServiceCall.JOINS_FRAGMENTS, true)
             .set(Outlet.KEY, exchange::outlet);
     if (restoredRevision != 0) {
       attributes.set(AuditedRequest.RESTORED, restoredRevision);

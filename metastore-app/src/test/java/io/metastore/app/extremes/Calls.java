@@ -18,6 +18,7 @@ import io.metastore.testkit.model.Command;
 import io.metastore.testkit.model.KeyChange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Single attempts to execute the model's commands at a member. */
 final class Calls {
@@ -53,11 +54,17 @@ final class Calls {
   /** Watches until a number of events have arrived. */
   static Answer watch(Connection to, Command.Watch watch, boolean fragments, int count)
       throws InterruptedException {
+    AtomicBoolean ended = new AtomicBoolean();
     List<KeyChange> events = new ArrayList<>();
     to.stream(
         WatchGrpc.getWatchMethod(),
         Requests.watch(watch, fragments),
         response -> {
+          if (!fragments && response.getCompactRevision() > 0) {
+            // A revision may be too large for one response.
+            ended.set(true);
+            return false;
+          }
           if (response.getCanceled()) {
             String reason = response.getCancelReason().replaceFirst(".* desc = ", "");
             throw Status.ABORTED.withDescription(reason).asRuntimeException();
@@ -65,6 +72,6 @@ final class Calls {
           response.getEventsList().forEach(event -> events.add(Answers.change(event)));
           return events.size() < count || response.getFragment();
         });
-    return new Answer.Events(events);
+    return ended.get() ? watch(to, watch, true, count) : new Answer.Events(events);
   }
 }

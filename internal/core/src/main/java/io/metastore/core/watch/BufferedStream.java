@@ -150,6 +150,11 @@ final class BufferedStream implements ServedWatchStream {
         });
   }
 
+  /** See {@link WatchReceiver#joinsFragments}. */
+  boolean joinsFragments() {
+    return receiver.joinsFragments();
+  }
+
   /** Offers a lagging watcher its next revision in fragments. That needs no room. */
   void offerLarge(LargeRevision large) {
     locked(

@@ -52,7 +52,7 @@ final class LargeRevision implements Outgoing {
   }
 
   /**
-   * Reads the next fragment; null if the revision is compacted.
+   * Reads the next fragment; null if the revision is compacted, or its client cannot take it.
    *
    * @param wholeBytes size up to which a watcher that has not requested fragments gets only one
    */
@@ -68,6 +68,11 @@ final class LargeRevision implements Outgoing {
         return whole;
       }
       next = new Revision(revision(), 0);
+      if (!watch.stream().joinsFragments()) {
+        // Every client knows this end: it reads the keys again, and watches from then on.
+        compactedRevision = revision() + 1;
+        return null;
+      }
     }
     return nextFragment(view, readers, fragmentBytes);
   }

@@ -15,6 +15,14 @@ public interface WatchReceiver {
   /** Returns true if a response can be taken now without piling up. Called by any thread. */
   boolean isReady();
 
+  /**
+   * Returns true if the client is known to join fragments that it has not requested. Any other one
+   * would resume behind a revision of which it has only a part. Called by any thread.
+   */
+  default boolean joinsFragments() {
+    return true;
+  }
+
   /** Takes a response. */
   void send(WatchResponse response);
 

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Client of one stream, which can stop taking responses for a while. */
 final class Client implements WatchReceiver {
+  volatile boolean joinsFragments = true;
   private static final long DEADLINE_SECONDS = 60;
 
   private final BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
@@ -34,6 +35,11 @@ final class Client implements WatchReceiver {
 
   Client(WatchHub hub) {
     stream = hub.stream(this);
+  }
+
+  @Override
+  public boolean joinsFragments() {
+    return joinsFragments;
   }
 
   @Override

@@ -61,6 +61,21 @@ final class LargeRevisionTest {
     assertEquals(KEYS.subList(0, keys), keys(whole).subList(0, keys));
   }
 
+  @Test
+  void anUnknownClientGetsFragmentsOnlyIfItAsks() {
+    Client asking = store.client();
+    asking.joinsFragments = false;
+    asking.create(withPrevious().setFragment(true));
+    client.joinsFragments = false;
+    client.create(withPrevious());
+    long deleted = store.apply(WatchedStore.deleting("k", "l"));
+
+    WatchResponse end = client.next();
+    assertTrue(end.getCanceled());
+    assertEquals(deleted + 1, end.getCompactRevision());
+    assertTrue(asking.next().getFragment());
+  }
+
   /** A client that does not join fragments would lose the rest if its stream broke. */
   @Test
   void eventsOfOtherWatchersCauseNoFragments() {

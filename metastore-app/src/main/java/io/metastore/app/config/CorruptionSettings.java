@@ -32,7 +32,7 @@ final class CorruptionSettings {
           "corrupt-check-time",
           STORAGE,
           "duration",
-          "0s",
+          "24h",
           Parsers.duration(Duration.ZERO),
           "Interval at which all members compare all their data, which reads everything; 0s for"
               + " never. What they write is always compared.");

@@ -467,6 +467,7 @@ final class ServerConfigTest {
   @Test
   void comparisonsOfMembersHaveEtcdsFlags() throws Exception {
     assertEquals(DivergenceOptions.DEFAULT, config(Map.of()).maintenance().divergence());
+    assertEquals(Duration.ofDays(1), DivergenceOptions.DEFAULT.wholeInterval());
     DivergenceOptions all =
         new DivergenceOptions(
             DivergenceOptions.DEFAULT.interval(), false, Duration.ofHours(2), true, true);

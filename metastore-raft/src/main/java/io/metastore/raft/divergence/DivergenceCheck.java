@@ -10,6 +10,7 @@ import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.RevisionHash;
 import io.metastore.core.message.TableHash;
 import io.metastore.core.message.WriteDigests;
+import io.metastore.raft.incarnation.Leaderships;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -49,6 +50,8 @@ public final class DivergenceCheck {
   private List<Divergence> undecided = List.of();
   // True until the whole store was compared once.
   private boolean wholeWanted;
+  // Term of the last applied entry at the last look.
+  private long appliedTerm = Long.MAX_VALUE;
   // Newest revision that a voter is known to hash.
   private long newestChosen;
 
@@ -115,6 +118,21 @@ public final class DivergenceCheck {
     return found.stream()
         .filter(difference -> !known.contains(difference))
         .max(Comparator.comparing(Divergence::wrongHere));
+  }
+
+  /**
+   * Has the whole store compared if the member has missed more elections than the others remember.
+   * Its log may then stem from another history, and only its data can show that.
+   *
+   * @param term present term of the member
+   */
+  public void noteTerms(long applied, long term) {
+    long last = Math.min(appliedTerm, applied);
+    if (last > 0 && term - last >= Leaderships.KNOWN_MAX) {
+      hashes.forget();
+      wholeWanted = true;
+    }
+    appliedTerm = applied;
   }
 
   /** Requests a comparison of the whole stores, which counts if this member leads. Thread-safe. */

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 public final class Leaderships {
   /** Another history is recognised if it has branched off within this many leaderships. */
-  private static final int KNOWN_MAX = 256;
+  public static final int KNOWN_MAX = 256;
 
   private final Incarnation incarnation;
   private final LocalLog log;

@@ -2,6 +2,7 @@ package io.metastore.raft.maintenance;
 
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.core.message.Member;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -86,6 +88,7 @@ public final class StoreGuard {
     this.check = checks.check();
     this.damage = checks.damage();
     this.successors = checks.successors();
+    check.noteTerms(parts.views().state().appliedTerm(), 0);
   }
 
   /** Starts the task in a scope. */
@@ -119,11 +122,10 @@ public final class StoreGuard {
   private boolean check() {
     StoreState state = parts.views().state();
     boolean due = schedule.isDue(wallNanos(), state.compactedRevision());
-    check.chooseRevision(state.revision(), due, parts.log().status().isLeader());
-    return check
-        .run(members.configuration().members(), state.revision())
-        .filter(this::report)
-        .isPresent();
+    List<Member> all = members.configuration().members();
+    check.noteTerms(state.appliedTerm(), parts.log().status().term());
+    check.chooseRevision(state.revision(), due && all.size() > 1, parts.log().status().isLeader());
+    return check.run(all, state.revision()).filter(this::report).isPresent();
   }
 
   private static long wallNanos() {

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * Options of the search for members whose store differs from the others'. Members always compare
- * what they write. Comparisons of their whole stores read everything, and are off by default.
+ * what they write. Comparisons of their whole stores read everything, so by default they are daily.
  *
  * @param interval time between two comparisons; positive
  * @param rebuild true if a member with a wrong store replaces it by a snapshot of the leader's;
@@ -23,7 +23,7 @@ public record DivergenceOptions(
 
   /** The defaults. */
   public static final DivergenceOptions DEFAULT =
-      new DivergenceOptions(INTERVAL, true, Duration.ZERO, false, false);
+      new DivergenceOptions(INTERVAL, true, Duration.ofDays(1), false, false);
 
   /** Returns the same options with another interval. */
   public DivergenceOptions every(Duration other) {

@@ -107,6 +107,28 @@ final class DivergenceCheckTest {
   }
 
   @Test
+  void aMemberThatHasMissedMoreElectionsThanAreRememberedAsksForTheWholeHash() {
+    List<Boolean> asked = new ArrayList<>();
+    DivergenceCheck returned =
+        new DivergenceCheck(
+            4,
+            digests,
+            new WholeHashes(revision -> completedFuture(HashKVResponse.getDefaultInstance())),
+            new TableHashes(store, digests, () -> 0),
+            (member, question, timeout) -> {
+              asked.add(question.getDigests().getWhole());
+              return completedFuture(PeerResponse.getDefaultInstance());
+            },
+            false);
+    // The member catches up between two looks.
+    for (long term : List.of(1000L, 1255L, 1511L)) {
+      returned.noteTerms(term, term);
+      assertEquals(Optional.empty(), returned.run(MEMBERS.subList(0, 1), REVISION));
+    }
+    assertEquals(List.of(false, false, true), asked);
+  }
+
+  @Test
   void aMemberThatLagsAsksForNoFurtherHashOfTheWholeStore() {
     List<Boolean> asked = new ArrayList<>();
     var hashes = new WholeHashes(revision -> completedFuture(HashKVResponse.getDefaultInstance()));

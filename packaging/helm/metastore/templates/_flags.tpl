@@ -28,6 +28,9 @@ snapshot-dir: /var/backups/metastore
 snapshot-schedule: {{ quote .Values.snapshots.schedule }}
 snapshot-keep: {{ quote .Values.snapshots.keep }}
 {{- end }}
+{{- if and .Values.allowAnonymousClients (not (and .Values.tls.enabled .Values.tls.clientAuth)) }}
+client-cert-auth: false
+{{- end }}
 {{- if .Values.tls.enabled }}
 cert-file: /etc/metastore/tls/tls.crt
 key-file: /etc/metastore/tls/tls.key

@@ -176,6 +176,7 @@ public record ServerConfig(
     Resolution found = Resolution.of(flags, environment, dialect);
     ServerConfig config = of(found, environment, dialect, true);
     LostSettings.check(found, config.member().namedDirectory(), dialect);
+    CertificateNote.check(found, config);
     MissingAutoCluster.check(found, config.member().namedDirectory());
     StrayValues.requirePlainIfNew(found, config.member().namedDirectory());
     return config;

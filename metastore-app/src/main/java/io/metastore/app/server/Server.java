@@ -11,6 +11,7 @@ import io.metastore.app.audit.OwnActions;
 import io.metastore.app.auth.InitialRoot;
 import io.metastore.app.auth.PasswordFile;
 import io.metastore.app.auth.PeerPassword;
+import io.metastore.app.config.CertificateNote;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.config.value.MetricsDetail;
 import io.metastore.app.metrics.CertificateGauge;
@@ -131,6 +132,7 @@ public final class Server implements AutoCloseable {
           nodes.start(
               options(config, storage, peers, new PeerPassword(rootPassword), monitor.receiver()));
       try {
+        CertificateNote.update(config, node.consensus().clusterId());
         monitor.observe(node, config.maintenance().quotaBytes());
         config.membership().finalizeAfter().ifPresent(node::finalizeUpgradesAfter);
         if (config.cluster().initialCluster().size() == 1 && !node.isInstance()) {

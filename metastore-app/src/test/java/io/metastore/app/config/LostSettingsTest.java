@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Metastore;
+import io.metastore.raft.directory.DataDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -93,6 +94,20 @@ final class LostSettingsTest {
 
     Files.writeString(file, settings + "trusted-ca-file: /ca\nclient-cert-auth: true\n");
     assertTrue(config(Dialect.ETCD, words).service().tls().clients().identifiesUsers());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"--trusted-ca-file=", "ETCD_TRUSTED_CAFILE=/ca", "METASTORE_CLIENT_CERT_AUTH="})
+  void aMemberDropsItsDemandForCertificatesOnlyOnPurpose(String slip) throws Exception {
+    Metastore.embedded(folder).withStorage("memory").open().close();
+    long cluster = DataDirectory.owner(folder).orElseThrow().clusterId();
+    String words = TLS + "--data-dir=" + folder + " ";
+    CertificateNote.update(config(Dialect.METASTORE, words + "--trusted-ca-file=/ca"), cluster);
+
+    assertTrue(refusal(Dialect.METASTORE, words + slip).contains("has demanded certificates"));
+    CertificateNote.update(config(Dialect.METASTORE, words + "--client-cert-auth=false"), cluster);
+    assertEquals(folder, config(Dialect.METASTORE, words + slip).member().dataDirectory());
   }
 
   @Test

@@ -24,6 +24,9 @@ public enum ClusterNote {
   /** The cluster began with a backup. The text is the hash of the backup's contents. */
   RESTORED("restored-from"),
 
+  /** The server has demanded certificates of its clients at its last start. */
+  CERTIFICATES("client-certificates"),
+
   /** The members prove a key to each other. The text has the key. */
   PEER_KEY(MemberFiles.PEER_KEY);
 

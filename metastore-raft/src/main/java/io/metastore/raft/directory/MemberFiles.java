@@ -51,7 +51,8 @@ public final class MemberFiles {
 
   /** Entries that a start needs, beside the data and the log. */
   private static final Pattern NEEDED =
-      Pattern.compile("identity|lock|automatic-member|newcomer|history-limit|restored-from");
+      Pattern.compile(
+          "identity|lock|automatic-member|newcomer|history-limit|restored-from|client-certificates");
 
   /** Folders with keys and values, beside the stores and the log. */
   private static final Pattern WITH_VALUES =

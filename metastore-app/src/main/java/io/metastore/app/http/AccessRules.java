@@ -24,7 +24,8 @@ public final class AccessRules implements Endpoint {
   /** Stands for all hosts or origins. */
   public static final String ANY = "*";
 
-  private static final String CORS = "--cors of the server";
+  /** Remedy of both refusals. An embedded store has no such setting. */
+  private static final String CORS = "If the store is a server, you can instead add %s to --cors";
 
   private final Endpoint next;
   private final Set<String> hosts;
@@ -77,8 +78,9 @@ public final class AccessRules implements Endpoint {
       exchange.reply(
           HttpReply.text(
               403,
-              "a web page of another origin may not call; to allow it, add %s to %s"
-                  .formatted(listed, CORS)));
+              "a web page of another origin may not call; serve the page and the store through one"
+                  + " proxy. "
+                  + CORS.formatted(listed)));
     } else if (!BrowserRequests.isOfBrowser(call)) {
       pass(exchange);
     } else if (BrowserRequests.hasVerifiedHost(exchange) || isKnown(host)) {
@@ -91,8 +93,8 @@ public final class AccessRules implements Endpoint {
           HttpReply.text(
               421,
               ("the name \"%s\" could be that of a foreign web page (DNS rebinding);"
-                      + " use the IP address, or add http://%s to %s")
-                  .formatted(host, call.header(HttpHeaderNames.HOST), CORS)));
+                      + " use the IP address. %s")
+                  .formatted(host, CORS.formatted("http://" + call.header(HttpHeaderNames.HOST)))));
     }
   }
 

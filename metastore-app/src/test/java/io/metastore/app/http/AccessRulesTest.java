@@ -119,6 +119,7 @@ final class AccessRulesTest {
   void foreignPagesAreRefusedByDefault(String method, String host, String headers) {
     String response = byDefault(method, host, headers);
     assertTrue(response.startsWith("HTTP/1.1 403 ") && response.contains("--cors"), response);
+    assertTrue(response.contains("one proxy"), "an embedded store needs a remedy too");
     assertFalse(response.contains("access-control"), response);
   }
 

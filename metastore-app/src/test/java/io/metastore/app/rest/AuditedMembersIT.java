@@ -10,7 +10,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,23 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class AuditedMembersIT {
   @TempDir private Path folder;
 
-  /**
-   * Starts a member, and waits until it serves, so that the next one finds a running cluster. Both
-   * append to one file, so it does not matter which one leads.
-   */
+  /** Both members append to one file, so it does not matter which one leads. */
   private RestServer start(String name, String url, String cluster) throws Exception {
-    RestServer server =
-        new RestServer(
-            folder.resolve(name),
-            Map.of(
-                "name", List.of(name),
-                "audit-log", List.of(folder.resolve("audit.log").toString()),
-                "initial-cluster-state", List.of("auto"),
-                "listen-peer-urls", List.of(url),
-                "initial-advertise-peer-urls", List.of(url),
-                "initial-cluster", List.of(cluster)));
-    server.awaitText("/health", "\"true\"");
-    return server;
+    return RestServer.member(
+        folder.resolve(name), url, cluster, "audit-log", folder.resolve("audit.log").toString());
   }
 
   private List<String> lines(String action) {

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -44,18 +43,7 @@ final class CutOffWatchIT {
   }
 
   private RestServer start(String name, String url, String cluster) throws Exception {
-    RestServer server =
-        new RestServer(
-            folder.resolve(name),
-            Map.of(
-                "name", List.of(name),
-                "request-timeout", List.of("10000"),
-                "initial-cluster-state", List.of("auto"),
-                "listen-peer-urls", List.of(url),
-                "initial-advertise-peer-urls", List.of(url),
-                "initial-cluster", List.of(cluster)));
-    server.awaitText("/health", "\"true\"");
-    return server;
+    return RestServer.member(folder.resolve(name), url, cluster, "request-timeout", "10000");
   }
 
   private static boolean hasLearner(RestServer server) {

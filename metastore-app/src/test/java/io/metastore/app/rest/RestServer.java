@@ -65,6 +65,31 @@ final class RestServer implements AutoCloseable {
     server = OurNode.start(folder, "memory", settings);
   }
 
+  /**
+   * Starts a member that founds or joins a cluster, with one more setting. Waits until it serves,
+   * so that the next member finds a running cluster.
+   */
+  static RestServer member(Path folder, String url, String cluster, String setting, String value)
+      throws Exception {
+    Map<String, List<String>> settings =
+        Map.of(
+            "name",
+            List.of(String.valueOf(folder.getFileName())),
+            "initial-cluster-state",
+            List.of("auto"),
+            "listen-peer-urls",
+            List.of(url),
+            "initial-advertise-peer-urls",
+            List.of(url),
+            "initial-cluster",
+            List.of(cluster),
+            setting,
+            List.of(value));
+    RestServer server = new RestServer(folder, settings);
+    server.awaitText("/health", "\"true\"");
+    return server;
+  }
+
   /** Returns the address of the client port. */
   InetSocketAddress address() {
     return server.address();

@@ -9,6 +9,7 @@ import io.metastore.core.message.LogStanding;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.VersionSupport;
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.transport.Handshake;
@@ -112,7 +113,7 @@ public final class PeerHandshake implements Handshake {
 
   /** Returns the answer to a member that has connected to this one. */
   public byte[] answer(long member, PeerRequest question) throws IOException {
-    PeerVersions.requireRecent("member " + MemberIds.hex(member), question.getSupport());
+    ClusterVersion.requireRecent("member " + MemberIds.hex(member), question.getSupport());
     Introduction theirs = question.getIntroduction();
     // A member of another founding or history gets an answer too, from which it learns that.
     if (!States.areFoundedApart(incarnation.state(), theirs.getState())) {
@@ -153,7 +154,7 @@ public final class PeerHandshake implements Handshake {
     if (!response.hasIntroduction() && !response.getError().equals(ErrorCode.NOT_CAPABLE.name())) {
       throw new IOException("no introduction: " + response.getError());
     }
-    PeerVersions.requireRecent("member " + MemberIds.hex(member), response.getSupport());
+    ClusterVersion.requireRecent("member " + MemberIds.hex(member), response.getSupport());
     Introduction theirs = response.getIntroduction();
     if (States.areFoundedApart(incarnation.state(), theirs.getState())) {
       throw new ProtocolException(

@@ -16,20 +16,6 @@ import java.util.function.Supplier;
  * @param outdated stops this member, because the cluster is ahead of its release
  */
 public record PeerVersions(Supplier<VersionRecord> current, Consumer<String> outdated) {
-  /**
-   * Refuses another member whose release is older than the previous one.
-   *
-   * @param who the other member, as the subject of a sentence
-   * @param theirs empty if it has announced nothing
-   */
-  public static void requireRecent(String who, VersionSupport theirs) throws ProtocolException {
-    if (theirs.getMax() < ClusterVersion.PREVIOUS.number()) {
-      throw new ProtocolException(
-          ("%s runs a release before MetaStore %s, which cannot work with this one: either upgrade all members to"
-                  + " %<s first, or stop all members and start them on this release")
-              .formatted(who, ClusterVersion.PREVIOUS.release()));
-    }
-  }
 
   /** Returns what this member announces. */
   VersionSupport own() {

@@ -5,8 +5,8 @@ import io.metastore.core.message.Enrolment;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.task.TaskScope;
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.directory.DataDirectory;
-import io.metastore.raft.incarnation.PeerVersions;
 import io.metastore.raft.options.ClusterEntry;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.PeerUrls;
@@ -166,7 +166,7 @@ public final class ClusterDiscovery {
     PeerResponse answer = probe.requestJoin(address, node, ANSWER_MAX);
     // A member that still starts names no versions.
     if (answer.hasSupport()) {
-      PeerVersions.requireRecent("it", answer.getSupport());
+      ClusterVersion.requireRecent("it", answer.getSupport());
     }
     return answer.getListen()
         ? probe.requestJoinListening(

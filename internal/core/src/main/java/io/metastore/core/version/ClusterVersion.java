@@ -2,6 +2,7 @@ package io.metastore.core.version;
 
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.message.VersionSupport;
+import java.net.ProtocolException;
 import java.util.List;
 import java.util.Optional;
 
@@ -157,5 +158,20 @@ public enum ClusterVersion {
   /** Returns why this release cannot work with a version; empty if it can. */
   public static Optional<String> misfit(VersionRecord version) {
     return misfit(version, "this release", support(version));
+  }
+
+  /**
+   * Refuses another member whose release is older than the previous one.
+   *
+   * @param who the other member, as the subject of a sentence
+   * @param theirs empty if it has announced nothing
+   */
+  public static void requireRecent(String who, VersionSupport theirs) throws ProtocolException {
+    if (theirs.getMax() < PREVIOUS.number()) {
+      throw new ProtocolException(
+          ("%s runs a release before MetaStore %s, which cannot work with this one: either upgrade all members to"
+                  + " %<s first, or stop all members and start them on this release")
+              .formatted(who, PREVIOUS.release()));
+    }
   }
 }

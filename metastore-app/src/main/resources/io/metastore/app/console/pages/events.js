@@ -9,7 +9,7 @@ import { ZONE } from '../parts/origin.js';
 import { loaded } from '../parts/states.js';
 import { escaped } from '../parts/text.js';
 
-/** @typedef {{time: string, member: string, severity: string, reason: string, description?: string}} Happening */
+/** @typedef {{time: string, member: string, severity: string, reason: string, description: string}} Happening */
 /** @typedef {{events: Happening[], more: boolean, missing: {member: string, reason: string}[]}} Merged */
 
 const READING_MILLIS = 5000;

@@ -1,10 +1,10 @@
 package io.metastore.raft.ratis.rpc;
 
 import io.metastore.core.message.PeerRequest;
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.incarnation.AdmissionRounds;
 import io.metastore.raft.incarnation.Incarnation;
-import io.metastore.raft.incarnation.PeerVersions;
 import io.metastore.raft.incarnation.Removals;
 import io.metastore.raft.ratis.peer.LocalMember;
 import io.metastore.raft.ratis.peer.RatisIds;
@@ -58,7 +58,7 @@ final class PeerGate {
   /** Checks a question outside the log. */
   void check(Greeting from, PeerRequest question) throws IOException {
     if (question.hasMembers() || question.hasEnrol()) {
-      PeerVersions.requireRecent("the member that joins", question.getSupport());
+      ClusterVersion.requireRecent("the member that joins", question.getSupport());
     }
     if (question.hasMembers()
         || question.hasEnrol()

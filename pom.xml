@@ -18,7 +18,6 @@
 
   <modules>
     <module>tests/tidy</module>
-    <module>third-party/picocli</module>
     <module>third-party/ratis</module>
     <module>third-party/ratis-grpc</module>
     <module>third-party/rocksdbjni</module>
@@ -27,6 +26,7 @@
     <module>third-party/rocksdbjni-windows</module>
     <module>metastore-api</module>
     <module>libraries/testkit</module>
+    <module>tests/support</module>
     <module>metastore-store-memory</module>
     <module>metastore-store-rocksdb</module>
     <module>libraries/backup-s3</module>

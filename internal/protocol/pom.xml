@@ -35,7 +35,7 @@
     </dependency>
     <dependency>
       <groupId>io.metastore</groupId>
-      <artifactId>metastore-testkit</artifactId>
+      <artifactId>metastore-test-support</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>

@@ -45,16 +45,9 @@
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <!-- Only programs of earlier releases need what is excluded here and below. -->
         <groupId>io.metastore</groupId>
         <artifactId>metastore-client</artifactId>
         <version>${project.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>io.metastore</groupId>
-            <artifactId>metastore-core</artifactId>
-          </exclusion>
-        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.metastore</groupId>
@@ -75,20 +68,6 @@
         <groupId>io.metastore</groupId>
         <artifactId>metastore-junit</artifactId>
         <version>${project.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>io.metastore</groupId>
-            <artifactId>metastore-app</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.metastore</groupId>
-            <artifactId>metastore-client</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.metastore</groupId>
-            <artifactId>metastore-raft</artifactId>
-          </exclusion>
-        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.metastore</groupId>

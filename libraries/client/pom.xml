@@ -30,12 +30,6 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
-      <!-- Unused. Programs of earlier releases get it through this module; metastore-bom excludes it. -->
-      <groupId>io.metastore</groupId>
-      <artifactId>metastore-core</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
       <!-- Optional, because it is in the jar. -->
       <groupId>io.metastore</groupId>
       <artifactId>metastore-client-plain</artifactId>

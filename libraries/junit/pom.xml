@@ -38,23 +38,5 @@
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
     </dependency>
-    <!-- Unused. Programs of earlier releases get the next three through this module; metastore-bom excludes them. -->
-    <dependency>
-      <groupId>io.metastore</groupId>
-      <artifactId>metastore-raft</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.metastore</groupId>
-      <artifactId>metastore-app</artifactId>
-      <version>${project.version}</version>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.metastore</groupId>
-      <artifactId>metastore-client</artifactId>
-      <version>${project.version}</version>
-      <scope>runtime</scope>
-    </dependency>
   </dependencies>
 </project>

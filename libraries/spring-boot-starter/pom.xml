@@ -92,20 +92,12 @@
       <artifactId>metastore-junit</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>io.metastore</groupId>
-          <artifactId>metastore-app</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.metastore</groupId>
-          <artifactId>metastore-raft</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.metastore</groupId>
-          <artifactId>metastore-client</artifactId>
-        </exclusion>
-      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.metastore</groupId>
+      <artifactId>metastore-test-support</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
     </dependency>
     <!-- The compiler warns without the annotations of Spring's class files. -->
     <dependency>

@@ -28,9 +28,14 @@
 
   <dependencies>
     <dependency>
-      <!-- Brings all other modules. -->
       <groupId>io.metastore</groupId>
       <artifactId>metastore-junit</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.metastore</groupId>
+      <artifactId>metastore-app</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>

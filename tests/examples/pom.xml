@@ -30,6 +30,24 @@
     </dependency>
     <dependency>
       <groupId>io.metastore</groupId>
+      <artifactId>metastore-test-support</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.metastore</groupId>
+      <artifactId>metastore-app</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.metastore</groupId>
+      <artifactId>metastore-client</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.metastore</groupId>
       <artifactId>metastore-spring-boot-starter</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

@@ -125,7 +125,7 @@
   </module>
   <module name="SuppressionSingleFilter">
     <property name="id" value="sleep"/>
-    <property name="files" value="/TaskScope\.java|/io/metastore/testkit/"/>
+    <property name="files" value="/TaskScope\.java|/io/metastore/(testkit|support)/"/>
   </module>
   <module name="SuppressionSingleFilter">
     <property name="id" value="heap"/>
@@ -139,7 +139,7 @@
   <!-- Commands answer their user, the testkit prints seeds, and the JDK closes its log when the JVM ends. -->
   <module name="SuppressionSingleFilter">
     <property name="id" value="console"/>
-    <property name="files" value="/io/metastore/(testkit/|(app|app/cli|app/logging|bench|tools)/\w+\.java)|/LastingLog\.java"/>
+    <property name="files" value="/io/metastore/(testkit/|support/|(app|app/cli|app/logging|bench|tools)/\w+\.java)|/LastingLog\.java"/>
   </module>
   <!-- These packages run only in the server, or choose by SLF4J's version. -->
   <module name="SuppressionSingleFilter">

@@ -8,7 +8,7 @@
     <version>1</version>
   </parent>
 
-  <!-- metastore-app alone, as programs of earlier releases have it. -->
+  <!-- metastore-app alone, with the plain libraries. -->
   <artifactId>plain</artifactId>
   <packaging>pom</packaging>
 

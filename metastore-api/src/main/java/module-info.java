@@ -78,6 +78,14 @@ module io.metastore.api {
       io.metastore.spring,
       io.metastore.vertx;
   exports io.metastore.api.storage;
+  exports io.metastore.api.target to
+      io.metastore.app,
+      io.metastore.backup,
+      io.metastore.core,
+      io.metastore.embedded,
+      io.metastore.raft,
+      io.metastore.s3,
+      io.metastore.tools;
 
   uses io.metastore.api.provider.EmbeddedProvider;
   uses io.metastore.api.provider.RemoteProvider;

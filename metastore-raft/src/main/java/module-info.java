@@ -1,5 +1,5 @@
 /** Consensus by Apache Ratis, and the composition of a whole node for embedding. */
-// The qualified export names a module that is built after this one.
+// The qualified exports name modules that are built after this one.
 @SuppressWarnings("module")
 module io.metastore.raft {
   requires transitive io.metastore.core;
@@ -9,9 +9,13 @@ module io.metastore.raft {
   requires static com.google.errorprone.annotations;
   requires static org.jspecify;
 
-  exports io.metastore.raft;
-  exports io.metastore.raft.embedded;
-  exports io.metastore.raft.options;
+  exports io.metastore.raft to
+      io.metastore.app;
+  exports io.metastore.raft.embedded to
+      io.metastore.app;
+  exports io.metastore.raft.options to
+      io.metastore.app,
+      io.metastore.transport.grpc;
   exports io.metastore.raft.backup to
       io.metastore.app;
   exports io.metastore.raft.directory to

@@ -12,19 +12,27 @@ module io.metastore.core {
   requires static org.jspecify;
   requires org.slf4j;
 
-  exports io.metastore.core;
+  exports io.metastore.core to
+      io.metastore.app,
+      io.metastore.raft;
   exports io.metastore.core.apply to
       io.metastore.raft;
-  exports io.metastore.core.auth;
+  exports io.metastore.core.auth to
+      io.metastore.app,
+      io.metastore.raft;
   exports io.metastore.core.auth.token to
       io.metastore.app,
       io.metastore.raft;
-  exports io.metastore.core.backup.send;
+  exports io.metastore.core.backup.send to
+      io.metastore.app,
+      io.metastore.raft;
   exports io.metastore.core.backup.store to
       io.metastore.raft;
   exports io.metastore.core.compact to
       io.metastore.raft;
-  exports io.metastore.core.consensus;
+  exports io.metastore.core.consensus to
+      io.metastore.app,
+      io.metastore.raft;
   exports io.metastore.core.count to
       io.metastore.raft;
   exports io.metastore.core.fair to
@@ -40,7 +48,9 @@ module io.metastore.core {
       io.metastore.raft;
   exports io.metastore.core.lock to
       io.metastore.app;
-  exports io.metastore.core.member;
+  exports io.metastore.core.member to
+      io.metastore.app,
+      io.metastore.raft;
   exports io.metastore.core.mvcc to
       io.metastore.raft;
   exports io.metastore.core.quota to
@@ -55,5 +65,7 @@ module io.metastore.core {
   exports io.metastore.core.version to
       io.metastore.app,
       io.metastore.raft;
-  exports io.metastore.core.watch;
+  exports io.metastore.core.watch to
+      io.metastore.app,
+      io.metastore.raft;
 }

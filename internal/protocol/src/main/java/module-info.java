@@ -12,8 +12,16 @@ module io.metastore.protocol {
   requires static org.jspecify;
   requires org.slf4j;
 
-  // These three packages keep their names, because released signatures name their classes.
-  exports io.metastore.core.message;
+  exports io.metastore.core.message to
+      com.google.protobuf,
+      io.metastore.app,
+      io.metastore.backup,
+      io.metastore.bench,
+      io.metastore.client.plain,
+      io.metastore.core,
+      io.metastore.raft,
+      io.metastore.tools,
+      io.metastore.transport.grpc;
   exports io.metastore.core.task to
       io.metastore.app,
       io.metastore.bench,

@@ -54,28 +54,22 @@ public interface Watch extends Iterator<WatchEvent>, AutoCloseable {
    * the watched keys. Does not wait. The store ignores the request while the watch is behind, so
    * repeat it.
    */
-  default void requestProgress() {}
+  void requestProgress();
 
   /**
    * Returns how often the watch has continued after a lost connection, or at another member. A
    * watch cannot notice a restore that has kept the cluster's id, once the store has passed the
    * watch's revision again. To rule that out, read the keys again when this number changes.
    */
-  default long reconnections() {
-    return 0;
-  }
+  long reconnections();
 
   /**
    * Sets the action that tells a reader when to {@linkplain #poll poll}, so that no thread needs to
    * wait. The action runs when events have arrived, after a reconnection, and at the watch's end;
    * at once if one of these has happened already. It may also run without a reason. It runs on the
    * store's threads, so it must neither block nor throw.
-   *
-   * @return false if this watch never runs the action, as by default
    */
-  default boolean onActivity(Runnable action) {
-    return false;
-  }
+  void onActivity(Runnable action);
 
   /** Returns the reason why the watch ended; empty while there may be more events. */
   Optional<WatchOutcome> outcome();

@@ -2,7 +2,7 @@ package io.metastore.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.metastore.testkit.Installed;
+import io.metastore.support.Installed;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;

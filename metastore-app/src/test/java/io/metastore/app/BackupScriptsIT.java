@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.ConnectOptions;
 import io.metastore.client.RemoteSnapshot;
+import io.metastore.support.TestThread;
 import io.metastore.testkit.Await;
-import io.metastore.testkit.TestThread;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Metastore;
+import io.metastore.support.bucket.S3Server;
 import io.metastore.testkit.Await;
-import io.metastore.testkit.bucket.S3Server;
 import io.metastore.testkit.network.FreePorts;
 import io.metastore.testkit.network.LinkFault;
 import java.io.IOException;

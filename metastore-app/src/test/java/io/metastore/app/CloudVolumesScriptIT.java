@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.metastore.testkit.Installed;
+import io.metastore.support.Installed;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;

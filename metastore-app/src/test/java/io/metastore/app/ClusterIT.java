@@ -3,9 +3,9 @@ package io.metastore.app;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.support.Etcd;
+import io.metastore.support.Installed;
 import io.metastore.testkit.Await;
-import io.metastore.testkit.Etcd;
-import io.metastore.testkit.Installed;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;

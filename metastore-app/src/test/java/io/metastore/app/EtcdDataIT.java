@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.testkit.Etcd;
-import io.metastore.testkit.Installed;
+import io.metastore.support.Etcd;
+import io.metastore.support.Installed;
 import io.metastore.testkit.network.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package io.metastore.app;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.testkit.Etcd;
-import io.metastore.testkit.Installed;
+import io.metastore.support.Etcd;
+import io.metastore.support.Installed;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.app.differential.OurNode;
-import io.metastore.testkit.Etcd;
-import io.metastore.testkit.Installed;
-import io.metastore.testkit.TestThread;
+import io.metastore.support.Etcd;
+import io.metastore.support.Installed;
+import io.metastore.support.TestThread;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;

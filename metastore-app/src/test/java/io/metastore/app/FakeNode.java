@@ -1,13 +1,19 @@
 package io.metastore.app;
 
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.storage.StorageSizes;
 import io.metastore.core.auth.AuthStore;
 import io.metastore.core.consensus.Backlog;
 import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.core.message.PeerRequest;
+import io.metastore.core.message.PeerResponse;
 import io.metastore.core.watch.WatchStatistics;
 import io.metastore.raft.Node;
+import io.metastore.raft.OwnReport;
 import io.metastore.raft.StoreStatistics;
+import io.metastore.raft.options.TuningOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +27,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Fake node over a {@link FakeStore}, without consensus and storage. */
-public final class FakeNode implements Node, MemoryBudget.Owner {
+public final class FakeNode implements Node {
   private final Queue<Duration> waits = new ConcurrentLinkedQueue<>();
   private final MemoryBudget memory = MemoryBudget.ofHeap();
   private final FakeStore store = new FakeStore();
@@ -204,5 +210,46 @@ public final class FakeNode implements Node, MemoryBudget.Owner {
   public void close() {
     closes.incrementAndGet();
     terminated.complete(null);
+  }
+
+  @Override
+  public void finalizeUpgradesAfter(Duration time) {
+    throw MetastoreException.of(ErrorCode.NOT_CAPABLE);
+  }
+
+  @Override
+  public CompletableFuture<PeerResponse> ask(
+      long member, PeerRequest.Builder request, Duration timeout) {
+    return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE));
+  }
+
+  @Override
+  public boolean isInstance() {
+    return false;
+  }
+
+  @Override
+  public boolean isLagging() {
+    return false;
+  }
+
+  @Override
+  public boolean staysLearner() {
+    return !isReplica() && consensus().learner();
+  }
+
+  @Override
+  public int requestBytesMax() {
+    return TuningOptions.DEFAULTS.limits().requestBytesMax();
+  }
+
+  @Override
+  public OwnReport report() {
+    return OwnReport.empty();
+  }
+
+  @Override
+  public Map<Path, Instant> authorityExpiries() {
+    return Map.of();
   }
 }

@@ -27,6 +27,8 @@ import io.metastore.core.message.HashKVRequest;
 import io.metastore.core.message.HashKVResponse;
 import io.metastore.core.message.HashRequest;
 import io.metastore.core.message.HashResponse;
+import io.metastore.core.message.KeySizesRequest;
+import io.metastore.core.message.KeySizesResponse;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseGrantResponse;
@@ -40,17 +42,23 @@ import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.LeaseTimeToLiveResponse;
 import io.metastore.core.message.MirrorCommand;
 import io.metastore.core.message.MirrorStatus;
+import io.metastore.core.message.OriginsRequest;
+import io.metastore.core.message.OriginsResponse;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.RangeStreamResponse;
 import io.metastore.core.message.ResponseHeader;
+import io.metastore.core.message.RevisionAtRequest;
+import io.metastore.core.message.RevisionAtResponse;
 import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
+import io.metastore.core.reply.OpenResponse;
+import io.metastore.core.reply.ReplyReader;
 import io.metastore.core.watch.WatchReceiver;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -391,5 +399,55 @@ public final class FakeStore implements MetadataStore {
         .setLeader(0x2002)
         .setRaftTerm(2)
         .build();
+  }
+
+  @Override
+  public CompletableFuture<OpenResponse<RangeResponse>> openRange(
+      RangeRequest request, Duration timeout, ReplyReader reader) {
+    return range(request, timeout).thenApply(OpenResponse::of);
+  }
+
+  @Override
+  public CompletableFuture<OpenResponse<PutResponse>> openPut(
+      PutRequest request, Duration timeout, ReplyReader reader) {
+    return put(request, timeout).thenApply(OpenResponse::of);
+  }
+
+  @Override
+  public CompletableFuture<OpenResponse<DeleteRangeResponse>> openDeleteRange(
+      DeleteRangeRequest request, Duration timeout, ReplyReader reader) {
+    return deleteRange(request, timeout).thenApply(OpenResponse::of);
+  }
+
+  @Override
+  public CompletableFuture<OpenResponse<TxnResponse>> openTxn(
+      TxnRequest request, Duration timeout, ReplyReader reader) {
+    return txn(request, timeout).thenApply(OpenResponse::of);
+  }
+
+  @Override
+  public KeyStream rangeStream(RangeRequest request, ReplyReader reader) {
+    return rangeStream(request);
+  }
+
+  @Override
+  public CompletableFuture<Void> defragment(Duration timeout) {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public CompletableFuture<OriginsResponse> origins(OriginsRequest request, Duration timeout) {
+    return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE));
+  }
+
+  @Override
+  public CompletableFuture<RevisionAtResponse> revisionAt(
+      RevisionAtRequest request, Duration timeout) {
+    return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE));
+  }
+
+  @Override
+  public CompletableFuture<KeySizesResponse> keySizes(KeySizesRequest request, Duration timeout) {
+    return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE));
   }
 }

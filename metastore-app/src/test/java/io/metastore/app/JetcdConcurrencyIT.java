@@ -31,7 +31,7 @@ import io.etcd.jetcd.watch.WatchEvent.EventType;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.metastore.testkit.TestThread;
+import io.metastore.support.TestThread;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.support.TestThread;
 import io.metastore.testkit.Await;
-import io.metastore.testkit.TestThread;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

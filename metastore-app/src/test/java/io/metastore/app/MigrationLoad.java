@@ -13,7 +13,7 @@ import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.TxnRequest;
-import io.metastore.testkit.TestThread;
+import io.metastore.support.TestThread;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Random;

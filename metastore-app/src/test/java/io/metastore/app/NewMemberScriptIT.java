@@ -3,7 +3,7 @@ package io.metastore.app;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.testkit.Installed;
+import io.metastore.support.Installed;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;

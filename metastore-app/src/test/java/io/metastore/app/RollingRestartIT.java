@@ -10,7 +10,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RangeRequest;
-import io.metastore.testkit.TestThread;
+import io.metastore.support.TestThread;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.version.ClusterVersion;
-import io.metastore.testkit.Installed;
+import io.metastore.support.Installed;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.testkit.Installed;
+import io.metastore.support.Installed;
 import io.metastore.testkit.network.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;

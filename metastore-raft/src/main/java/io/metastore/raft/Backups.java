@@ -15,7 +15,6 @@ import io.metastore.raft.archive.SnapshotLayout;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,19 +26,8 @@ record Backups(List<BackupPlan> plans) {
    *
    * @throws StartException if a plan can never work. An outage of its target is no such reason
    */
-  static Backups of(List<BackupPlan> given, NodeOptions options, boolean instance)
+  static Backups of(List<BackupPlan> plans, NodeOptions options, boolean instance)
       throws StartException {
-    List<BackupPlan> plans = new ArrayList<>(given);
-    options
-        .maintenance()
-        .archive()
-        .ifPresent(
-            archive ->
-                plans.add(
-                    BackupPlan.archive(archive.directory().toUri())
-                        .every(archive.snapshotInterval())
-                        .withLogInterval(archive.interval())
-                        .keepingFor(archive.retention())));
     if (plans.stream().map(BackupPlan::isArchive).distinct().count() < plans.size()) {
       throw new StartException("a member has at most one archive and one plan of snapshots");
     }

@@ -2,8 +2,6 @@ package io.metastore.raft;
 
 import io.metastore.api.AutoCluster;
 import io.metastore.api.backup.BackupPlan;
-import io.metastore.api.error.ErrorCode;
-import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageSizes;
@@ -18,7 +16,6 @@ import io.metastore.core.message.PeerResponse;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
-import io.metastore.raft.options.TuningOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -84,85 +81,60 @@ public interface Node extends AutoCloseable {
   /** Returns the API for the members of the cluster. */
   ClusterStore cluster();
 
-  /**
-   * Returns the API for the cluster version.
-   *
-   * @throws MetastoreException with {@code NOT_CAPABLE}, by default
-   */
-  default Upgrades upgrades() {
-    throw MetastoreException.of(ErrorCode.NOT_CAPABLE);
-  }
+  /** Returns the API for the cluster version. */
+  Upgrades upgrades();
 
   /**
    * Makes this member finalize an upgrade when all members have run its release for a positive
-   * time. Returns at once. The default refuses.
+   * time. Returns at once.
    */
-  default void finalizeUpgradesAfter(Duration time) {
-    throw MetastoreException.of(ErrorCode.NOT_CAPABLE);
-  }
+  void finalizeUpgradesAfter(Duration time);
 
-  /** Sends a request to another member, outside the log. The default refuses. */
-  default CompletableFuture<PeerResponse> ask(
-      long member, PeerRequest.Builder request, Duration timeout) {
-    return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE));
-  }
+  /** Sends a request to another member, outside the log. */
+  CompletableFuture<PeerResponse> ask(long member, PeerRequest.Builder request, Duration timeout);
 
   /** Returns this member's position in the consensus group. */
   ConsensusStatus consensus();
 
   /**
    * Returns true if this member is a replica: a learner that serves all requests of clients, and is
-   * never promoted. The default is false.
+   * never promoted.
    */
-  default boolean isReplica() {
-    return false;
-  }
+  boolean isReplica();
 
-  /** Returns true if this member has automatic membership. The default is false. */
-  default boolean isInstance() {
-    return false;
-  }
+  /** Returns true if this member has automatic membership. */
+  boolean isInstance();
 
   /**
    * Returns the time since this replica last had everything that the cluster had committed, minus
    * two election timeouts. It is zero on a replica that keeps up, and on every other member.
    */
-  default Duration replicaLag() {
-    return Duration.ZERO;
-  }
+  Duration replicaLag();
 
   /**
    * Returns true if this member is a replica whose lag has exceeded half the request timeout, and
    * which has not caught up since. If it also hears no leader, writes and linearizable reads fail
    * with {@code NO_LEADER}.
    */
-  default boolean isFarBehind() {
-    return false;
-  }
+  boolean isFarBehind();
 
   /**
    * Returns true after a start, a snapshot or a time without a leader, until a linearizable read
    * has taken at most a second, or the election timeout if that is longer.
    */
-  default boolean isCatchingUp() {
-    return false;
-  }
+  boolean isCatchingUp();
 
   /**
    * Returns true if this member knows a leader, but cannot reach it or catch up with it within half
    * the request timeout.
    */
-  default boolean isLagging() {
-    return false;
-  }
+  boolean isLagging();
 
   /**
    * Returns true if this member knows that it is a learner until an operator promotes it. It is
    * false for a replica, with automatic membership, and for a new voter that has no vote yet.
    */
-  default boolean staysLearner() {
-    return !isReplica() && consensus().learner();
-  }
+  boolean staysLearner();
 
   /**
    * Returns each other member's id, and true if that member answers this one. Empty on a member
@@ -188,18 +160,11 @@ public interface Node extends AutoCloseable {
   /** Returns the sizes of what waits in this member's memory, and their limits. */
   List<Backlog> backlogs();
 
-  /**
-   * Returns the member's memory budget in bytes, from which a front end takes its limits too. The
-   * default is the whole heap.
-   */
-  default long memoryBytes() {
-    return MemoryBudget.ofHeap().bytes();
-  }
+  /** Returns the member's memory budget, from which a front end takes its pools too. */
+  MemoryBudget memory();
 
-  /** Returns the size of the largest write that this member takes. The default is etcd's. */
-  default int requestBytesMax() {
-    return TuningOptions.DEFAULTS.limits().requestBytesMax();
-  }
+  /** Returns the size of the largest write that this member takes. */
+  int requestBytesMax();
 
   /**
    * Returns the end of the validity of each certificate that this member shows to the others, by
@@ -207,10 +172,11 @@ public interface Node extends AutoCloseable {
    */
   Map<Path, Instant> peerCertificates();
 
-  /** Returns what this member tells others about its state. The default tells nothing. */
-  default OwnReport report() {
-    return OwnReport.empty();
-  }
+  /** Like {@link #peerCertificates}, for the CAs that this member trusts for the others. */
+  Map<Path, Instant> authorityExpiries();
+
+  /** Returns what this member tells others about its state. */
+  OwnReport report();
 
   /**
    * Waits until a leader is known and a linearizable read succeeds.
@@ -222,24 +188,19 @@ public interface Node extends AutoCloseable {
   /**
    * Waits until clients may be authorised against this member's store: it is older than neither the
    * member's log at its start nor its join, and no snapshot is about to replace it. A front end
-   * calls this before each request of a client. The default is for a store that is always current.
+   * calls this before each request of a client.
    *
    * @return complete already if the store is current. Fails after the timeout with {@code
    *     NO_LEADER} or {@code TIMEOUT}, with {@code CORRUPT} if the store differs from that of the
    *     majority, and with {@code STOPPED}. Cancelling it ends the wait. Dependents must not block
    */
-  default CompletableFuture<Void> whenCurrent(Duration timeout) {
-    return CompletableFuture.completedFuture(null);
-  }
+  CompletableFuture<Void> whenCurrent(Duration timeout);
 
   /**
    * Returns a future that completes when this member has caught up with a leader, and the list of
-   * members has its name and client URLs. It fails if the node closes before that. The default is
-   * for a node that is ready from its start.
+   * members has its name and client URLs. It fails if the node closes before that.
    */
-  default CompletableFuture<Void> ready() {
-    return CompletableFuture.completedFuture(null);
-  }
+  CompletableFuture<Void> ready();
 
   /**
    * Returns the outcome of the node. It completes once: normally after {@link #close()}, or with

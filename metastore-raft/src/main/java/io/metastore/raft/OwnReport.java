@@ -57,7 +57,7 @@ public final class OwnReport {
   }
 
   /** Returns a report without content. */
-  static OwnReport empty() {
+  public static OwnReport empty() {
     return new OwnReport(MemberReport::getDefaultInstance, Runnable::run);
   }
 

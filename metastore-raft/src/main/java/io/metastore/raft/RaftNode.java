@@ -23,7 +23,6 @@ import io.metastore.core.message.PeerResponse;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
-import io.metastore.core.tls.PeerAuthorities;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.apply.LogRetention;
@@ -66,7 +65,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe.
  */
-final class RaftNode implements Node, TestHooks, MemoryBudget.Owner, PeerAuthorities {
+final class RaftNode implements Node, TestHooks {
   private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
 
   private final NodeOptions options;
@@ -344,11 +343,6 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner, PeerAuthori
   @Override
   public MemoryBudget memory() {
     return memory;
-  }
-
-  @Override
-  public long memoryBytes() {
-    return memory.bytes();
   }
 
   @Override

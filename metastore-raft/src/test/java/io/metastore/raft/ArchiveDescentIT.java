@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.file.FileTrees;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveChoice;
@@ -14,7 +15,6 @@ import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.location.Location;
 import io.metastore.core.message.Ancestor;
 import io.metastore.raft.backup.MemberRestore;
-import io.metastore.raft.options.ArchiveOptions;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.testkit.Await;
 import java.io.IOException;
@@ -43,9 +43,12 @@ class ArchiveDescentIT {
     return cluster;
   }
 
-  private ArchiveOptions options() {
+  private BackupPlan options() {
     Duration day = Duration.ofDays(1);
-    return new ArchiveOptions(archive, day, Duration.ofSeconds(1), day);
+    return BackupPlan.archive(archive.toUri())
+        .keepingFor(day)
+        .withLogInterval(Duration.ofSeconds(1))
+        .every(day);
   }
 
   private static long startAndPut(TestCluster cluster) throws Exception {
@@ -149,7 +152,11 @@ class ArchiveDescentIT {
       try (TestCluster drill = cluster("drill", "memory")) {
         // Production may pause for three of these intervals.
         Duration day = Duration.ofDays(1);
-        drill.archiveTo(new ArchiveOptions(archive, day, Duration.ofSeconds(5), day));
+        drill.archiveTo(
+            BackupPlan.archive(archive.toUri())
+                .keepingFor(day)
+                .withLogInterval(Duration.ofSeconds(5))
+                .every(day));
         restore(drill, "memory", own, RestorePoint.NEWEST);
         startAndPut(drill);
         awaitAlarm(drill, true);

@@ -17,7 +17,7 @@ import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.message.PutRequest;
 import io.metastore.raft.apply.Flusher;
 import io.metastore.raft.apply.LogRetention;
-import io.metastore.testkit.storage.ForwardingEngine;
+import io.metastore.support.ForwardingEngine;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

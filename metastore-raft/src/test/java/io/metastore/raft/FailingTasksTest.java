@@ -2,14 +2,14 @@ package io.metastore.raft;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.core.consensus.NodeMetrics;
-import io.metastore.raft.options.ArchiveOptions;
-import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.raft.options.NodeOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,12 +40,14 @@ final class FailingTasksTest {
       throws Exception {
     NodeOptions plain = Nodes.options(data, "memory");
     Duration day = Duration.ofDays(1);
-    MaintenanceOptions archiving =
-        plain
-            .maintenance()
-            .withArchive(new ArchiveOptions(archive, day, Duration.ofSeconds(1), day));
-    NodeOptions options = Nodes.withMetrics(Nodes.withMaintenance(plain, archiving), failing);
-    try (Node node = Nodes.startReady(options)) {
+    BackupPlan plan =
+        BackupPlan.archive(archive.toUri())
+            .keepingFor(day)
+            .withLogInterval(Duration.ofSeconds(1))
+            .every(day);
+    NodeOptions options = Nodes.withMetrics(plain, failing);
+    try (Node node = Node.startWith(options, null, List.of(plan))) {
+      Nodes.get(node.ready());
       TestCluster.until("each task has run again", () -> parts.get() > 1 && measurements.get() > 1);
       Nodes.put(node, "key", "value");
       assertFalse(node.terminated().isDone());

@@ -4,7 +4,7 @@ import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.api.storage.StorageOptions;
 import io.metastore.api.storage.WriteBatch;
-import io.metastore.testkit.storage.ForwardingEngine;
+import io.metastore.support.ForwardingEngine;
 import java.nio.file.Path;
 import java.util.function.IntConsumer;
 

@@ -61,7 +61,7 @@ final class MemoryBudgetIT {
   private static void assertShares(Node node, long budget) {
     Map<String, Long> limits =
         node.backlogs().stream().collect(toMap(Backlog::name, Backlog::bytesMax));
-    assertEquals(budget, node.memoryBytes());
+    assertEquals(budget, node.memory().bytes());
     assertEquals(budget / 8, limits.get("proposals"));
     assertEquals(budget / 16, limits.get("entries"));
     assertEquals(budget / 4, limits.get("watches"));

@@ -27,6 +27,7 @@ import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.quota.DiskAlarm;
 import io.metastore.core.reply.ReplyReader;
+import io.metastore.raft.options.DivergenceOptions;
 import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.testkit.storage.TestThreads;
@@ -249,7 +250,8 @@ final class NodeMaintenanceTest {
 
   private static NodeOptions withMaintenance(NodeOptions options, long quotaBytes, boolean disarm) {
     return Nodes.withMaintenance(
-        options, new MaintenanceOptions(Duration.ZERO, 0, quotaBytes, disarm));
+        options,
+        new MaintenanceOptions(Duration.ZERO, 0, quotaBytes, disarm, DivergenceOptions.DEFAULT));
   }
 
   private static HashKVResponse hash(Node node) throws Exception {

@@ -123,7 +123,8 @@ public final class Nodes {
             tuning.watchProgressInterval(),
             tuning.leaseCheckpoints(),
             tuning.tokenTtl(),
-            new TuningOptions.Limits(limits.proposalQueueMax(), bytes, limits.txnOpsMax()),
+            new TuningOptions.Limits(
+                limits.proposalQueueMax(), bytes, limits.txnOpsMax(), 0, Duration.ZERO),
             tuning.memoryBytes()),
         options.maintenance(),
         options.serverVersion(),

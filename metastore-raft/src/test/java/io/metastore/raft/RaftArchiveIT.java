@@ -6,13 +6,13 @@ import static io.metastore.raft.TestCluster.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.ArchiveSeries.Coverage;
 import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.archive.SeriesCheck;
 import io.metastore.backup.location.Location;
 import io.metastore.raft.backup.MemberRestore;
-import io.metastore.raft.options.ArchiveOptions;
 import io.metastore.raft.options.EngineOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,12 +33,16 @@ class RaftArchiveIT {
 
   @TempDir private Path temp;
   private Path archive;
-  private ArchiveOptions options;
+  private BackupPlan options;
 
   @BeforeEach
   void options() {
     archive = temp.resolve("archive");
-    options = new ArchiveOptions(archive, Duration.ofDays(1), INTERVAL, Duration.ofSeconds(2));
+    options =
+        BackupPlan.archive(archive.toUri())
+            .keepingFor(Duration.ofDays(1))
+            .withLogInterval(INTERVAL)
+            .every(Duration.ofSeconds(2));
   }
 
   /** Waits until a revision can be restored from the newest series, and returns the series. */
@@ -181,7 +185,11 @@ class RaftArchiveIT {
       original = archived(put(cluster.node("n1"), "a", "1"));
     }
     archive = Files.createDirectory(temp.resolve("archive-of-restored"));
-    options = new ArchiveOptions(archive, Duration.ofDays(1), INTERVAL, Duration.ofHours(1));
+    options =
+        BackupPlan.archive(archive.toUri())
+            .keepingFor(Duration.ofDays(1))
+            .withLogInterval(INTERVAL)
+            .every(Duration.ofHours(1));
     try (TestCluster cluster = new TestCluster(temp.resolve("restored"), "memory")) {
       cluster.archiveTo(options);
       cluster.reserve("n1");

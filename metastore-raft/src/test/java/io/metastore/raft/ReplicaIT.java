@@ -23,6 +23,7 @@ import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.raft.lifecycle.Startup;
 import io.metastore.raft.membership.ClusterLog;
+import io.metastore.raft.options.DivergenceOptions;
 import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.RemovedException;
@@ -273,11 +274,13 @@ final class ReplicaIT {
   @Test
   void onlyTheQuotaOfTheLeaderRaisesAnAlarm() throws Exception {
     try (TestCluster cluster = TestCluster.startForReplicas(temp, 1)) {
-      cluster.maintain(new MaintenanceOptions(Duration.ZERO, 0, 1, false));
+      cluster.maintain(
+          new MaintenanceOptions(Duration.ZERO, 0, 1, false, DivergenceOptions.DEFAULT));
       Node replica = cluster.startReplica("r");
       Nodes.put(replica, "small", "1");
       cluster.stop("n1");
-      cluster.maintain(new MaintenanceOptions(Duration.ZERO, 0, 100_000, false));
+      cluster.maintain(
+          new MaintenanceOptions(Duration.ZERO, 0, 100_000, false, DivergenceOptions.DEFAULT));
       Node voter = ready(cluster.start("n1"));
       cluster.awaitReady();
       assertEquals(List.of(), replica.store().alarms());

@@ -2,9 +2,9 @@ package io.metastore.raft;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.core.message.MemberUpdateRequest;
-import io.metastore.raft.options.ArchiveOptions;
 import io.metastore.raft.options.ClusterEntry;
 import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.DivergenceOptions;
@@ -12,7 +12,6 @@ import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.NodeOptions;
-import io.metastore.raft.options.RaftLogOptions;
 import io.metastore.raft.options.TuningOptions;
 import io.metastore.raft.testing.TestHooks;
 import io.metastore.testkit.network.FreePorts;
@@ -59,6 +58,7 @@ public final class TestCluster implements AutoCloseable {
   private final Map<String, Figures> figures = new TreeMap<>();
   private final Duration heartbeat;
   private final Duration election;
+  private List<BackupPlan> backups = List.of();
   private MaintenanceOptions maintenance = MaintenanceOptions.none();
   private DivergenceOptions divergence = DivergenceOptions.DEFAULT;
   private ClusterEntry entry = ClusterEntry.FOUND_BY_MAJORITY;
@@ -140,13 +140,13 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Makes all members that start from now on write to an archive. */
-  void archiveTo(ArchiveOptions archive) {
-    maintenance = MaintenanceOptions.none().withArchive(archive);
+  void archiveTo(BackupPlan archive) {
+    backups = List.of(archive);
   }
 
   /** Makes all members that start from now on write no archive. */
   void archiveNowhere() {
-    maintenance = MaintenanceOptions.none();
+    backups = List.of();
   }
 
   /** Chooses the peer URL of a new member. */
@@ -197,7 +197,7 @@ public final class TestCluster implements AutoCloseable {
     InetSocketAddress port =
         new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
     MemberOptions member = MemberOptions.of(name, copy, port, List.of(peerUrl(name)), List.of());
-    return Node.start(Nodes.with(own, member, maintenance));
+    return Node.startWith(Nodes.with(own, member, maintenance), null, backups);
   }
 
   /** Starts a member as the only one of a new cluster. */
@@ -211,7 +211,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private Node start(NodeOptions options) throws Exception {
-    return adopt(options.member().name(), Node.start(options));
+    return adopt(options.member().name(), Node.startWith(options, null, backups));
   }
 
   /** Makes a member that the test has started a part of this cluster. */
@@ -303,14 +303,12 @@ public final class TestCluster implements AutoCloseable {
 
   private NodeOptions options(String name, StorageEngineProvider provider, ClusterOptions cluster) {
     return new NodeOptions(
-        new MemberOptions(
+        MemberOptions.of(
             name,
             data(name),
-            Optional.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), listenPort(name))),
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), listenPort(name)),
             List.of(peerUrl(name)),
-            List.of(URI.create("http://client-of-" + name + ":2379")),
-            Optional.empty(),
-            RaftLogOptions.DEFAULT),
+            List.of(URI.create("http://client-of-" + name + ":2379"))),
         new EngineOptions(provider, Map.of()),
         cluster,
         TuningOptions.DEFAULTS.withElections(heartbeat, election),

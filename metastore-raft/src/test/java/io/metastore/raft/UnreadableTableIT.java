@@ -18,7 +18,7 @@ import io.metastore.api.storage.StorageView;
 import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.raft.directory.StoreFolders;
-import io.metastore.testkit.storage.ForwardingEngine;
+import io.metastore.support.ForwardingEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

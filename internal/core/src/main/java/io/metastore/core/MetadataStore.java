@@ -1,7 +1,5 @@
 package io.metastore.core;
 
-import io.metastore.api.error.ErrorCode;
-import io.metastore.api.error.MetastoreException;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.backup.send.SnapshotStream;
 import io.metastore.core.fair.Ticket;
@@ -71,9 +69,7 @@ public interface MetadataStore {
   MetadataStore as(Identity caller);
 
   /** Returns the same store for one call, whose work waits and is charged with a ticket. */
-  default MetadataStore as(Identity caller, Ticket ticket) {
-    return as(caller);
-  }
+  MetadataStore as(Identity caller, Ticket ticket);
 
   /**
    * Reads keys. Linearizable unless the request is serializable. A response above an eighth of the
@@ -85,28 +81,20 @@ public interface MetadataStore {
    * Reads keys like {@link #range}, for a response of up to 2 GiB. A large response waits for its
    * place. The caller must close the response, or cancel the future.
    */
-  default CompletableFuture<OpenResponse<RangeResponse>> openRange(
-      RangeRequest request, Duration timeout, ReplyReader reader) {
-    return range(request, timeout).thenApply(OpenResponse::of);
-  }
+  CompletableFuture<OpenResponse<RangeResponse>> openRange(
+      RangeRequest request, Duration timeout, ReplyReader reader);
 
   /** Writes a key like {@link #put}, with a response like that of {@link #openRange}. */
-  default CompletableFuture<OpenResponse<PutResponse>> openPut(
-      PutRequest request, Duration timeout, ReplyReader reader) {
-    return put(request, timeout).thenApply(OpenResponse::of);
-  }
+  CompletableFuture<OpenResponse<PutResponse>> openPut(
+      PutRequest request, Duration timeout, ReplyReader reader);
 
   /** Deletes keys like {@link #deleteRange}, with a response like that of {@link #openRange}. */
-  default CompletableFuture<OpenResponse<DeleteRangeResponse>> openDeleteRange(
-      DeleteRangeRequest request, Duration timeout, ReplyReader reader) {
-    return deleteRange(request, timeout).thenApply(OpenResponse::of);
-  }
+  CompletableFuture<OpenResponse<DeleteRangeResponse>> openDeleteRange(
+      DeleteRangeRequest request, Duration timeout, ReplyReader reader);
 
   /** Runs a transaction like {@link #txn}, with a response like that of {@link #openRange}. */
-  default CompletableFuture<OpenResponse<TxnResponse>> openTxn(
-      TxnRequest request, Duration timeout, ReplyReader reader) {
-    return txn(request, timeout).thenApply(OpenResponse::of);
-  }
+  CompletableFuture<OpenResponse<TxnResponse>> openTxn(
+      TxnRequest request, Duration timeout, ReplyReader reader);
 
   /**
    * Writes one key. After {@link io.metastore.api.error.ErrorCode#TIMEOUT} the outcome is unknown:
@@ -138,9 +126,7 @@ public interface MetadataStore {
   KeyStream rangeStream(RangeRequest request);
 
   /** Reads keys in pieces for a client. A sorted stream ends if that client stops reading. */
-  default KeyStream rangeStream(RangeRequest request, ReplyReader reader) {
-    return rangeStream(request);
-  }
+  KeyStream rangeStream(RangeRequest request, ReplyReader reader);
 
   /**
    * Makes older revisions unreadable. If the request is {@code physical}, the future also waits
@@ -150,11 +136,9 @@ public interface MetadataStore {
 
   /**
    * Frees the space of compacted data if this member is at its quota, which may take longer than
-   * the timeout. Needs no leader, and checks no permission. The default does nothing.
+   * the timeout. Needs no leader, and checks no permission.
    */
-  default CompletableFuture<Void> defragment(Duration timeout) {
-    return CompletableFuture.completedFuture(null);
-  }
+  CompletableFuture<Void> defragment(Duration timeout);
 
   /** Lists, raises or disarms alarms. */
   CompletableFuture<AlarmResponse> alarm(AlarmRequest request, Duration timeout);
@@ -227,19 +211,12 @@ public interface MetadataStore {
   /** Returns this member's own state. Needs no leader. */
   StatusResponse status();
 
-  /** Returns when and by whom keys were changed. Linearizable. The default refuses. */
-  default CompletableFuture<OriginsResponse> origins(OriginsRequest request, Duration timeout) {
-    return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE));
-  }
+  /** Returns when and by whom keys were changed. Linearizable. */
+  CompletableFuture<OriginsResponse> origins(OriginsRequest request, Duration timeout);
 
-  /** Returns the revision that the store had at a time. Linearizable. The default refuses. */
-  default CompletableFuture<RevisionAtResponse> revisionAt(
-      RevisionAtRequest request, Duration timeout) {
-    return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE));
-  }
+  /** Returns the revision that the store had at a time. Linearizable. */
+  CompletableFuture<RevisionAtResponse> revisionAt(RevisionAtRequest request, Duration timeout);
 
-  /** Returns a page of the sizes of keys and their history. The default refuses. */
-  default CompletableFuture<KeySizesResponse> keySizes(KeySizesRequest request, Duration timeout) {
-    return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE));
-  }
+  /** Returns a page of the sizes of keys and their history. */
+  CompletableFuture<KeySizesResponse> keySizes(KeySizesRequest request, Duration timeout);
 }

@@ -1,7 +1,6 @@
 package io.metastore.core;
 
 import io.metastore.api.memory.MemoryBudget;
-import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.storage.StorageSizes;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.auth.Identity;
@@ -190,28 +189,7 @@ public final class ReplicatedStore implements MetadataStore {
       int txnOpsMax,
       String serverVersion,
       long replyBytesMax,
-      int keyBytesMax) {
-    /** Creates settings without a limit for keys. */
-    public Settings(
-        long leaseTtlSecondsMin,
-        int requestBytesMax,
-        int txnOpsMax,
-        String serverVersion,
-        long replyBytesMax) {
-      this(leaseTtlSecondsMin, requestBytesMax, txnOpsMax, serverVersion, replyBytesMax, 0);
-    }
-
-    /** Creates the settings of a member that has the JVM to itself. */
-    public Settings(
-        long leaseTtlSecondsMin, int requestBytesMax, int txnOpsMax, String serverVersion) {
-      this(
-          leaseTtlSecondsMin,
-          requestBytesMax,
-          txnOpsMax,
-          serverVersion,
-          MemoryBudget.ofHeap().bytes(MemoryShare.REPLY));
-    }
-  }
+      int keyBytesMax) {}
 
   @Override
   public ReplicatedStore as(Identity identity) {

@@ -8,7 +8,7 @@ import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
-import io.metastore.testkit.storage.ForwardingEngine;
+import io.metastore.support.ForwardingEngine;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

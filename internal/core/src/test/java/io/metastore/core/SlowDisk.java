@@ -9,7 +9,7 @@ import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.mvcc.DiskReaders;
 import io.metastore.core.task.ThreadPool;
-import io.metastore.testkit.storage.ForwardingEngine;
+import io.metastore.support.ForwardingEngine;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.storage.StorageSizes;
 import io.metastore.core.apply.ApplyListeners;
 import io.metastore.core.apply.Commit;
@@ -35,6 +37,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -68,7 +71,7 @@ final class StoreRig implements AutoCloseable {
     }
 
     Consensus ports() {
-      return new Consensus(this::propose, this::readBarrier, this::status);
+      return new Consensus(this::propose, this::readBarrier, this::status, InstantSource.system());
     }
 
     CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
@@ -151,7 +154,7 @@ final class StoreRig implements AutoCloseable {
         parts(
             Runnable::run,
             Quota.UNLIMITED,
-            new ReplicatedStore.Settings(2, 1 << 20, 128, "3.6.5", replyBytesMax)),
+            new ReplicatedStore.Settings(2, 1 << 20, 128, "3.6.5", replyBytesMax, 0)),
         replies);
   }
 
@@ -169,7 +172,13 @@ final class StoreRig implements AutoCloseable {
         parts(
             executor,
             quotaBytes,
-            new ReplicatedStore.Settings(2, REQUEST_BYTES_MAX, 128, "3.6.5")));
+            new ReplicatedStore.Settings(
+                2,
+                REQUEST_BYTES_MAX,
+                128,
+                "3.6.5",
+                MemoryBudget.ofHeap().bytes(MemoryShare.REPLY),
+                0)));
   }
 
   private ReplicatedStore.Parts parts(

@@ -126,15 +126,6 @@ public record Diagnosis(String cause, String remedy) {
   }
 
   /**
-   * Returns the diagnosis of an expired certificate.
-   *
-   * @param purpose for example "clients" or "peers"
-   */
-  public static Diagnosis expiredCertificate(String owner, String purpose, String file) {
-    return expiry(owner, purpose, file, Duration.ofSeconds(-1));
-  }
-
-  /**
    * Returns the diagnosis of a certificate or a trusted CA that expires soon, or has expired.
    *
    * @param purpose as above, with {@link #OF_AUTHORITY} for a CA

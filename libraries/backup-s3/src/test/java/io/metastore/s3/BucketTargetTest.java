@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.api.backup.BackupTarget;
+import io.metastore.api.target.BackupTarget;
+import io.metastore.support.TestThread;
+import io.metastore.support.bucket.S3Server;
 import io.metastore.testkit.Await;
-import io.metastore.testkit.TestThread;
-import io.metastore.testkit.bucket.S3Server;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

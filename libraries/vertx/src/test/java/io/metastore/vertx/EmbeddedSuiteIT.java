@@ -2,7 +2,7 @@ package io.metastore.vertx;
 
 import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
-import io.metastore.testkit.MemoryFolder;
+import io.metastore.support.MemoryFolder;
 import io.metastore.testkit.network.FreePorts;
 import java.net.URI;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.metastore.vertx;
 
 import io.metastore.api.Metastore;
-import io.metastore.testkit.Etcd;
-import io.metastore.testkit.Installed;
-import io.metastore.testkit.MemoryFolder;
+import io.metastore.support.Etcd;
+import io.metastore.support.Installed;
+import io.metastore.support.MemoryFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.metastore.vertx;
 
 import io.metastore.api.Metastore;
+import io.metastore.support.MemoryFolder;
 import io.metastore.testkit.Await;
-import io.metastore.testkit.MemoryFolder;
 import io.metastore.testkit.ShortJvm;
 import io.metastore.testkit.network.FreePorts;
 import io.vertx.core.spi.cluster.ClusterManager;

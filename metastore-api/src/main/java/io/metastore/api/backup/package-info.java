@@ -2,8 +2,7 @@
  * Backups that a member saves by itself.
  *
  * <p>A {@link io.metastore.api.backup.BackupPlan} says where and when. A directory always works as
- * the target. Each other kind of target needs a module with a {@link
- * io.metastore.api.backup.BackupTargetProvider}, such as metastore-backup-s3.
+ * the target. A bucket needs the module metastore-backup-s3.
  */
 @NullMarked
 package io.metastore.api.backup;

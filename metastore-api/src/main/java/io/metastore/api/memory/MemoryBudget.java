@@ -22,12 +22,6 @@ public final class MemoryBudget {
   // Read once, because the answer of some garbage collectors changes while the program runs.
   private static final long HEAP_BYTES = Math.max(BYTES_MIN, Runtime.getRuntime().maxMemory());
 
-  /** Member that shares its budget with a front end. */
-  public interface Owner {
-    /** Returns the member's budget. */
-    MemoryBudget memory();
-  }
-
   private final long bytes;
   private final Map<MemoryShare, MemoryPool> pools = new EnumMap<>(MemoryShare.class);
 

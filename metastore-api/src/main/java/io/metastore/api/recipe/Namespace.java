@@ -241,8 +241,8 @@ public final class Namespace implements RecipeStore {
     }
 
     @Override
-    public boolean onActivity(Runnable action) {
-      return watch.onActivity(action);
+    public void onActivity(Runnable action) {
+      watch.onActivity(action);
     }
 
     @Override

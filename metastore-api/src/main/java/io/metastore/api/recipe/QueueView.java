@@ -54,9 +54,8 @@ final class QueueView {
       change(first.revision(), () -> first.entries().forEach(this::add));
       // Not from the next revision: Contender has the reason.
       try (Watch watch = store.watch(WatchOptions.of(all).from(first.revision()))) {
-        if (watch.onActivity(() -> takeEvents(watch, first.revision()))) {
-          awaitEndOrIdleness();
-        }
+        watch.onActivity(() -> takeEvents(watch, first.revision()));
+        awaitEndOrIdleness();
       }
     } catch (MetastoreException e) {
       // Each waiter meets the failure itself, if it lasts.

@@ -47,8 +47,6 @@ final class WatchDelivery extends ListeningWatch {
   private boolean running;
   // Set under the lock if the watch has something new. The thread clears it before each poll.
   private volatile boolean woken;
-  // Set at the start if the watch cannot wake its reader.
-  private volatile boolean keepsThread;
   // The fields below are written by the watch's present thread, or before that starts.
   private long reconnections;
   // Taken from the watch, and not yet passed to the listener.
@@ -72,10 +70,7 @@ final class WatchDelivery extends ListeningWatch {
     Arguments.present(listener, "listener");
     Keys keys = Arguments.present(options, "options").keys();
     WatchDelivery started = new WatchDelivery(open.apply(options), keys, listener);
-    if (!started.watch.onActivity(started::wake)) {
-      started.keepsThread = true;
-      started.wake();
-    }
+    started.watch.onActivity(started::wake);
     return started;
   }
 
@@ -101,7 +96,7 @@ final class WatchDelivery extends ListeningWatch {
   private boolean retire() {
     lock.lock();
     try {
-      running = woken || keepsThread;
+      running = woken;
       return !running;
     } finally {
       lock.unlock();

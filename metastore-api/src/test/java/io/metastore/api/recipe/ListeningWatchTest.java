@@ -30,10 +30,12 @@ final class ListeningWatchTest {
     private volatile boolean closed;
 
     @Override
-    public boolean onActivity(Runnable next) {
+    public void onActivity(Runnable next) {
       action = next;
-      return true;
     }
+
+    @Override
+    public void requestProgress() {}
 
     @Override
     public boolean hasNext() {

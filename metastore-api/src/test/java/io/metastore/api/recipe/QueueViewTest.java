@@ -34,7 +34,7 @@ final class QueueViewTest {
                   case "onActivity" -> {
                     assertThrows(IllegalStateException.class, ((Runnable) arguments[0])::run);
                     assertThatNobodyWaits();
-                    yield true;
+                    yield null;
                   }
                   case "poll" -> throw new IllegalStateException("broken");
                   default -> null;

@@ -15,11 +15,11 @@ final class MaintenanceSettings {
           CompactionRetention.parse(
               found.get(Settings.AUTO_COMPACTION_MODE), retention.text().strip());
       return new MaintenanceOptions(
-              kept.period(),
-              kept.revisions(),
-              found.get(Settings.QUOTA_BACKEND_BYTES),
-              found.get(Settings.QUOTA_AUTO_DISARM))
-          .with(CorruptionSettings.options(found));
+          kept.period(),
+          kept.revisions(),
+          found.get(Settings.QUOTA_BACKEND_BYTES),
+          found.get(Settings.QUOTA_AUTO_DISARM),
+          CorruptionSettings.options(found));
     } catch (Setting.Refusal refusal) {
       throw retention.refuse(refusal.reason());
     }

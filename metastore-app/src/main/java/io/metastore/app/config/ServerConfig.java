@@ -2,6 +2,7 @@ package io.metastore.app.config;
 
 import io.metastore.api.AutoCluster;
 import io.metastore.api.backup.BackupPlan;
+import io.metastore.api.memory.MemoryBudget;
 import io.metastore.app.config.value.CompactionMode;
 import io.metastore.app.config.value.CompactionRetention;
 import io.metastore.app.config.value.LogFormat;
@@ -282,7 +283,8 @@ public record ServerConfig(
             found.get(Settings.MAX_REQUEST_BYTES),
             found.get(Settings.MAX_TXN_OPS),
             found.get(Settings.MAX_KEY_BYTES),
-            found.optional(Settings.REQUEST_TIMEOUT).orElse(Duration.ZERO)));
+            found.optional(Settings.REQUEST_TIMEOUT).orElse(Duration.ZERO)),
+        MemoryBudget.ofHeap().bytes());
   }
 
   private static ServiceSettings service(

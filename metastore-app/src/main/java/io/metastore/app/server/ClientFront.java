@@ -175,7 +175,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
         scope.fork("initial-root", () -> root.run(passwords));
       }
       var currency = new NodeCurrency(node, () -> root != null && root.isPending(), timer);
-      MemoryBudget memory = memory(node);
+      MemoryBudget memory = node.memory();
       EtcdServices services = services(currency, logins, limits, memory, timer, monitoring);
       undo.addFirst(services::close);
       if (node.isReplica()) {
@@ -242,12 +242,6 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
     node.report()
         .addDetails(() -> spreader.addTo(ReportFigures.of(registry, node.storeStatistics())));
     return spreader;
-  }
-
-  private static MemoryBudget memory(Node node) {
-    return node instanceof MemoryBudget.Owner owner
-        ? owner.memory()
-        : new MemoryBudget(node.memoryBytes());
   }
 
   /** Returns the endpoints for data, and the console that uses them, as far as they are on. */

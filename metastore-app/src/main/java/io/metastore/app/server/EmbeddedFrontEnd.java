@@ -19,7 +19,6 @@ import io.metastore.protocol.NettyEvents;
 import io.metastore.raft.Node;
 import io.metastore.raft.embedded.FrontEndProvider;
 import io.metastore.raft.embedded.NodeMonitor;
-import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.raft.options.StartException;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
@@ -37,14 +36,6 @@ public final class EmbeddedFrontEnd implements FrontEndProvider {
 
   /** Called by the service loader. */
   public EmbeddedFrontEnd() {}
-
-  @Override
-  public FrontEnd serve(Node node, Port port, Duration electionTimeout, Duration requestTimeout)
-      throws StartException {
-    NodeMonitor monitor = monitor();
-    monitor.observe(node, MaintenanceOptions.none().quotaBytes());
-    return serve(node, monitor, port, electionTimeout, requestTimeout);
-  }
 
   @Override
   public FrontEnd serve(

@@ -14,12 +14,10 @@ import io.metastore.app.metrics.ReportFigures;
 import io.metastore.app.metrics.ServerMetrics;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.message.WatchCreateRequest;
-import io.metastore.core.tls.PeerAuthorities;
 import io.metastore.raft.Node;
 import io.metastore.raft.embedded.NodeMonitor;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.charset.StandardCharsets;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +57,7 @@ final class MemberMonitor implements NodeMonitor {
   @Override
   public void observe(Node node, long quotaBytes) {
     var slowLog = new SlowRequestLog(slowRequests, node.report().executor());
-    var accounts = new Accounts(node.memoryBytes(), slowLog, System::nanoTime);
+    var accounts = new Accounts(node.memory().bytes(), slowLog, System::nanoTime);
     // The gauges wait for their first reader, because they would slow down a program's start.
     observed =
         new Observed(
@@ -72,10 +70,7 @@ final class MemberMonitor implements NodeMonitor {
 
   private PrometheusRegistry addGauges(Node node, long quotaBytes) {
     receiver.quota(quotaBytes, () -> node.storageSizes().totalBytes());
-    certificates.add(
-        "peers",
-        node::peerCertificates,
-        () -> node instanceof PeerAuthorities trusted ? trusted.authorityExpiries() : Map.of());
+    certificates.add("peers", node::peerCertificates, node::authorityExpiries);
     NodeGauges.register(registry, node);
     return registry;
   }

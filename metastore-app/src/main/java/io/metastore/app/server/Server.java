@@ -220,7 +220,7 @@ public final class Server implements AutoCloseable {
 
   /** Logs the memory budget, that the ports are open, and later that the member is ready. */
   private void started(ServerConfig config, CompletableFuture<Void> rootExists) {
-    MemoryBudget memory = new MemoryBudget(node.memoryBytes());
+    MemoryBudget memory = node.memory();
     LogLine.info(LOG)
         .addKeyValue("name", name)
         .addKeyValue("budget-mib", memory.bytes() >> 20)

@@ -2,8 +2,8 @@ package io.metastore.app.cli;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.metastore.testkit.Etcd;
-import io.metastore.testkit.Installed;
+import io.metastore.support.Etcd;
+import io.metastore.support.Installed;
 import io.metastore.tools.ExitCodes;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;

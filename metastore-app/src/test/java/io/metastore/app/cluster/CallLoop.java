@@ -1,6 +1,6 @@
 package io.metastore.app.cluster;
 
-import io.metastore.testkit.TestThread;
+import io.metastore.support.TestThread;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

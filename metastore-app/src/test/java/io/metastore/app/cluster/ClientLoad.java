@@ -1,11 +1,11 @@
 package io.metastore.app.cluster;
 
 import io.metastore.api.error.ErrorCode;
-import io.metastore.testkit.TestThread;
-import io.metastore.testkit.history.Action;
-import io.metastore.testkit.history.HistoryRecorder;
-import io.metastore.testkit.history.Outcome;
-import io.metastore.testkit.history.RecordedOperation;
+import io.metastore.support.TestThread;
+import io.metastore.support.history.Action;
+import io.metastore.support.history.HistoryRecorder;
+import io.metastore.support.history.Outcome;
+import io.metastore.support.history.RecordedOperation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

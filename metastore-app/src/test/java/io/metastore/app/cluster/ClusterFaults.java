@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.metastore.app.Releases;
 import io.metastore.app.Sizes;
-import io.metastore.testkit.rotation.Rotation;
+import io.metastore.support.rotation.Rotation;
 import io.metastore.testkit.storage.Seed;
 import java.nio.file.Path;
 import java.util.ArrayList;

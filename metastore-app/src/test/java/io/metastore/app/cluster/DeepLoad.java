@@ -7,7 +7,7 @@ import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.PutResponse;
-import io.metastore.testkit.TestThread;
+import io.metastore.support.TestThread;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

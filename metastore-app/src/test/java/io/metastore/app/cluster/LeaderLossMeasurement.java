@@ -2,8 +2,8 @@ package io.metastore.app.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.testkit.TestThread;
-import io.metastore.testkit.history.Action;
+import io.metastore.support.TestThread;
+import io.metastore.support.history.Action;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.app.RaftLogFile;
 import io.metastore.app.ServerProcess;
+import io.metastore.support.history.Action;
 import io.metastore.testkit.Await;
-import io.metastore.testkit.history.Action;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

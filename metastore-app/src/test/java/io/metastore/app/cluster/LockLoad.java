@@ -15,7 +15,7 @@ import io.metastore.core.message.LockResponse;
 import io.metastore.core.message.ProclaimRequest;
 import io.metastore.core.message.ResignRequest;
 import io.metastore.core.message.UnlockRequest;
-import io.metastore.testkit.TestThread;
+import io.metastore.support.TestThread;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

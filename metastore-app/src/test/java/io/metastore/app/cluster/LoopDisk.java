@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.metastore.api.file.DurableFiles;
 import io.metastore.app.Command;
-import io.metastore.testkit.Installed;
+import io.metastore.support.Installed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

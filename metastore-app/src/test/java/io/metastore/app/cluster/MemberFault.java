@@ -3,7 +3,7 @@ package io.metastore.app.cluster;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.metastore.app.RaftLogFile;
-import io.metastore.testkit.history.Action;
+import io.metastore.support.history.Action;
 import io.metastore.testkit.network.LinkFault;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.metastore.app.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.metastore.testkit.history.Action;
+import io.metastore.support.history.Action;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.metastore.app.cluster;
 
-import io.metastore.testkit.network.MemberNetwork;
+import io.metastore.support.MemberNetwork;
 import java.util.List;
 
 /** Faults of the network between members that are not the same for both sides, or for all. */

@@ -1,7 +1,7 @@
 package io.metastore.app.cluster;
 
 import io.metastore.api.error.MetastoreException;
-import io.metastore.testkit.TestThread;
+import io.metastore.support.TestThread;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;

@@ -1,6 +1,6 @@
 package io.metastore.app.cluster;
 
-import io.metastore.testkit.rotation.Rotation;
+import io.metastore.support.rotation.Rotation;
 import io.metastore.testkit.storage.Seed;
 import java.nio.file.Path;
 import java.util.ArrayList;

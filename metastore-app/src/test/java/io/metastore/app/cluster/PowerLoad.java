@@ -2,9 +2,9 @@ package io.metastore.app.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.support.TestThread;
+import io.metastore.support.history.Action;
 import io.metastore.testkit.Await;
-import io.metastore.testkit.TestThread;
-import io.metastore.testkit.history.Action;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;

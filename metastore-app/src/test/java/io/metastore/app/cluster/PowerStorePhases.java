@@ -1,8 +1,8 @@
 package io.metastore.app.cluster;
 
 import io.grpc.StatusRuntimeException;
-import io.metastore.testkit.TestThread;
-import io.metastore.testkit.history.Action;
+import io.metastore.support.TestThread;
+import io.metastore.support.history.Action;
 import java.io.File;
 import java.io.RandomAccessFile;
 import java.util.Comparator;

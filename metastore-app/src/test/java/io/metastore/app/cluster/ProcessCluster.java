@@ -2,8 +2,8 @@ package io.metastore.app.cluster;
 
 import io.metastore.app.ServerProcess;
 import io.metastore.app.ServerProcesses;
+import io.metastore.support.MemberNetwork;
 import io.metastore.testkit.network.Link;
-import io.metastore.testkit.network.MemberNetwork;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

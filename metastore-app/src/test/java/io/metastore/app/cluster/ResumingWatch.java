@@ -7,7 +7,7 @@ import io.grpc.stub.StreamObserver;
 import io.metastore.core.message.Event;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
-import io.metastore.testkit.TestThread;
+import io.metastore.support.TestThread;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.metastore.testkit.rotation.Rotation;
+import io.metastore.support.rotation.Rotation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;

@@ -2,9 +2,9 @@ package io.metastore.app.cluster;
 
 import io.grpc.StatusRuntimeException;
 import io.metastore.core.message.LeaseGrantRequest;
+import io.metastore.support.TestThread;
+import io.metastore.support.history.Action;
 import io.metastore.testkit.Await;
-import io.metastore.testkit.TestThread;
-import io.metastore.testkit.history.Action;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;

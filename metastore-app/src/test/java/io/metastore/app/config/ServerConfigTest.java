@@ -85,7 +85,7 @@ final class ServerConfigTest {
   @Test
   void retentionIsReadAsEtcdDoes() throws Exception {
     assertEquals(
-        new MaintenanceOptions(Duration.ZERO, 0, -1, false),
+        new MaintenanceOptions(Duration.ZERO, 0, -1, false, DivergenceOptions.DEFAULT),
         config(Map.of()).maintenance(),
         "the default");
     assertEquals(
@@ -101,7 +101,8 @@ final class ServerConfigTest {
                 "auto-compaction-retention=1000",
                 "quota-auto-disarm=true")
             .maintenance();
-    assertEquals(new MaintenanceOptions(Duration.ZERO, 1000, 0, true), revisions);
+    assertEquals(
+        new MaintenanceOptions(Duration.ZERO, 1000, 0, true, DivergenceOptions.DEFAULT), revisions);
   }
 
   @Test

@@ -11,7 +11,7 @@ import io.metastore.core.tls.CertificateRequest;
 import io.metastore.core.tls.CertificateRequest.Usage;
 import io.metastore.core.tls.CertifiedKey;
 import io.metastore.core.tls.KeyFiles;
-import io.metastore.testkit.Installed;
+import io.metastore.support.Installed;
 import io.metastore.testkit.network.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;

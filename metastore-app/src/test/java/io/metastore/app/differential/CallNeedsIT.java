@@ -3,8 +3,8 @@ package io.metastore.app.differential;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.metastore.testkit.Etcd;
-import io.metastore.testkit.Installed;
+import io.metastore.support.Etcd;
+import io.metastore.support.Installed;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

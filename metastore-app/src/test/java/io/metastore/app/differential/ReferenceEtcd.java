@@ -1,7 +1,7 @@
 package io.metastore.app.differential;
 
 import io.metastore.app.Programs;
-import io.metastore.testkit.Etcd;
+import io.metastore.support.Etcd;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

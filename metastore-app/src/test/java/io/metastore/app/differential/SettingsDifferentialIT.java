@@ -9,7 +9,7 @@ import io.metastore.app.config.ConfigException;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.config.value.LogLevel;
 import io.metastore.raft.options.MaintenanceOptions;
-import io.metastore.testkit.Installed;
+import io.metastore.support.Installed;
 import io.metastore.testkit.network.FreePorts;
 import io.metastore.testkit.storage.Seed;
 import io.metastore.tools.context.DurationText;

@@ -9,9 +9,9 @@ import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.ResponseOp;
 import io.metastore.core.message.TxnResponse;
-import io.metastore.testkit.model.Answer;
-import io.metastore.testkit.model.KeyChange;
-import io.metastore.testkit.model.KeyState;
+import io.metastore.support.model.Answer;
+import io.metastore.support.model.KeyChange;
+import io.metastore.support.model.KeyState;
 import java.util.List;
 import java.util.Optional;
 

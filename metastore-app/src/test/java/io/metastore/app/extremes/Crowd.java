@@ -1,8 +1,8 @@
 package io.metastore.app.extremes;
 
 import io.grpc.ManagedChannel;
-import io.metastore.testkit.model.Command;
-import io.metastore.testkit.model.KeyInterval;
+import io.metastore.support.model.Command;
+import io.metastore.support.model.KeyInterval;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

@@ -3,7 +3,7 @@ package io.metastore.app.extremes;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.app.grpc.stub.KVGrpc;
-import io.metastore.testkit.model.Command;
+import io.metastore.support.model.Command;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -2,10 +2,10 @@ package io.metastore.app.extremes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.metastore.testkit.model.Answer;
-import io.metastore.testkit.model.Command;
-import io.metastore.testkit.model.Model;
-import io.metastore.testkit.model.Subject;
+import io.metastore.support.model.Answer;
+import io.metastore.support.model.Command;
+import io.metastore.support.model.Model;
+import io.metastore.support.model.Subject;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;

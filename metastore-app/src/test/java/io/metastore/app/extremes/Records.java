@@ -1,7 +1,7 @@
 package io.metastore.app.extremes;
 
-import io.metastore.testkit.model.Command;
-import io.metastore.testkit.model.KeyInterval;
+import io.metastore.support.model.Command;
+import io.metastore.support.model.KeyInterval;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -10,7 +10,7 @@ import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
-import io.metastore.testkit.model.Command;
+import io.metastore.support.model.Command;
 
 /** Conversion of the model's commands to requests, as far as the workloads use their options. */
 final class Requests {

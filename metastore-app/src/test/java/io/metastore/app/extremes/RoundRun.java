@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.app.grpc.stub.KVGrpc;
-import io.metastore.testkit.model.Answer;
-import io.metastore.testkit.model.KeyState;
+import io.metastore.support.model.Answer;
+import io.metastore.support.model.KeyState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;

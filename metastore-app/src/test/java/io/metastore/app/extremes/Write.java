@@ -4,9 +4,9 @@ import io.grpc.StatusRuntimeException;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.core.message.RangeRequest;
-import io.metastore.testkit.model.Answer;
-import io.metastore.testkit.model.Command;
-import io.metastore.testkit.model.KeyInterval;
+import io.metastore.support.model.Answer;
+import io.metastore.support.model.Command;
+import io.metastore.support.model.KeyInterval;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 

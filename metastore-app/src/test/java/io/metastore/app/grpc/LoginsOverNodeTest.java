@@ -20,7 +20,7 @@ import io.metastore.core.message.AuthUserAddRequest;
 import io.metastore.core.message.AuthUserGrantRoleRequest;
 import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.core.message.AuthenticateResponse;
-import io.metastore.testkit.TestThread;
+import io.metastore.support.TestThread;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

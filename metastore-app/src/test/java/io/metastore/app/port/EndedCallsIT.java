@@ -11,7 +11,7 @@ import io.metastore.app.ServerProcess;
 import io.metastore.app.grpc.stub.WatchGrpc;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
-import io.metastore.testkit.MemoryFolder;
+import io.metastore.support.MemoryFolder;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;

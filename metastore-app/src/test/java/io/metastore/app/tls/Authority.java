@@ -4,7 +4,7 @@ import io.metastore.core.tls.CertificateRequest;
 import io.metastore.core.tls.CertificateRequest.Usage;
 import io.metastore.core.tls.CertifiedKey;
 import io.metastore.core.tls.KeyFiles;
-import io.metastore.testkit.RevocationList;
+import io.metastore.support.RevocationList;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

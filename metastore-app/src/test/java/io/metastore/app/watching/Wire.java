@@ -3,12 +3,12 @@ package io.metastore.app.watching;
 import com.google.protobuf.ByteString;
 import io.metastore.core.message.Event;
 import io.metastore.core.message.KeyValue;
-import io.metastore.testkit.model.KeyChange;
-import io.metastore.testkit.model.KeyState;
+import io.metastore.support.model.KeyChange;
+import io.metastore.support.model.KeyState;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Conversion of etcd's messages to the types of the testkit. */
+/** Conversion of etcd's messages to the types of the checks. */
 final class Wire {
   private Wire() {}
 

@@ -3,8 +3,8 @@
  * connections and a killed server, and every response is recorded.
  *
  * <p>{@link io.metastore.app.watching.ReconnectingWatch} records the responses. {@link
- * io.metastore.app.watching.KeyHistory} reads the actual history at every revision. The testkit
- * compares both. Each watch, each writer and the test have a thread of their own.
+ * io.metastore.app.watching.KeyHistory} reads the actual history at every revision. The test
+ * support compares both. Each watch, each writer and the test have a thread of their own.
  */
 @NullMarked
 package io.metastore.app.watching;

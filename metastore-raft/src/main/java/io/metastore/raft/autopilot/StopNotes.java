@@ -3,7 +3,7 @@ package io.metastore.raft.autopilot;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.metastore.api.backup.BackupPlan;
-import io.metastore.api.backup.BackupTarget;
+import io.metastore.api.target.BackupTarget;
 import io.metastore.backup.location.Location;
 import io.metastore.core.message.LastEntry;
 import io.metastore.core.task.TaskScope;

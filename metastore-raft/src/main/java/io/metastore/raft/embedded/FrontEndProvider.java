@@ -1,7 +1,5 @@
 package io.metastore.raft.embedded;
 
-import io.metastore.api.error.ErrorCode;
-import io.metastore.api.error.MetastoreException;
 import io.metastore.core.tls.TlsOptions;
 import io.metastore.raft.Node;
 import io.metastore.raft.options.StartException;
@@ -39,27 +37,18 @@ public interface FrontEndProvider {
    * Opens a port.
    *
    * @param node node that answers the calls
+   * @param monitor a {@link #monitor()} of this provider, which the port shares with the program
    * @param electionTimeout election timeout of the node
    * @param requestTimeout longest time of a call
    * @throws StartException if the port cannot be opened
    */
-  FrontEnd serve(Node node, Port port, Duration electionTimeout, Duration requestTimeout)
+  FrontEnd serve(
+      Node node, NodeMonitor monitor, Port port, Duration electionTimeout, Duration requestTimeout)
       throws StartException;
 
-  /** Opens a port that shares a {@link #monitor()} of this provider with the program. */
-  default FrontEnd serve(
-      Node node, NodeMonitor monitor, Port port, Duration electionTimeout, Duration requestTimeout)
-      throws StartException {
-    return serve(node, port, electionTimeout, requestTimeout);
-  }
-
   /** Creates the monitor for one run of a node, with or without a port. */
-  default NodeMonitor monitor() {
-    return NodeMonitor.NONE;
-  }
+  NodeMonitor monitor();
 
-  /** Returns the hash of a password as the log has it. Blocks. The default refuses. */
-  default String hashPassword(String password) {
-    throw MetastoreException.of(ErrorCode.NOT_CAPABLE);
-  }
+  /** Returns the hash of a password as the log has it. Blocks. */
+  String hashPassword(String password);
 }

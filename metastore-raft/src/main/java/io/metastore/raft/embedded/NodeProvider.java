@@ -32,6 +32,7 @@ import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.embedded.FrontEndProvider.FrontEnd;
 import io.metastore.raft.options.ClusterEntry;
 import io.metastore.raft.options.ClusterOptions;
+import io.metastore.raft.options.DivergenceOptions;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.MaintenanceOptions;
@@ -313,7 +314,8 @@ public final class NodeProvider implements EmbeddedProvider<EmbeddedSetup, Metas
             options.history(),
             options.revisions(),
             options.quotaBytes(),
-            options.quotaAutoDisarm()),
+            options.quotaAutoDisarm(),
+            DivergenceOptions.DEFAULT),
         ETCD_VERSION,
         NodeMetrics.NONE);
   }

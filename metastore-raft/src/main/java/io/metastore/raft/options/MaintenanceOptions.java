@@ -2,11 +2,10 @@ package io.metastore.raft.options;
 
 import io.metastore.core.quota.Quota;
 import java.time.Duration;
-import java.util.Optional;
 
 /**
- * Options of the work that a member does by itself: limits of the store's size, and the archive. At
- * most one kind of automatic compaction can be on.
+ * Options of the work that a member does by itself: limits of the store's size, and the search for
+ * wrong stores. At most one kind of automatic compaction can be on.
  *
  * @param compactionPeriod length of the history that automatic compaction keeps; zero for off
  * @param compactionRevisions number of revisions that automatic compaction keeps; 0 for off
@@ -14,7 +13,6 @@ import java.util.Optional;
  *     for no limit
  * @param disarmNoSpace true if a member disarms its own NOSPACE alarm when the store is below its
  *     quota again
- * @param archive the archive; empty for none
  * @param divergence search for members with a wrong store
  */
 public record MaintenanceOptions(
@@ -22,7 +20,6 @@ public record MaintenanceOptions(
     long compactionRevisions,
     long quotaBytes,
     boolean disarmNoSpace,
-    Optional<ArchiveOptions> archive,
     DivergenceOptions divergence) {
   public MaintenanceOptions {
     if (compactionPeriod.isNegative()
@@ -35,37 +32,15 @@ public record MaintenanceOptions(
     }
   }
 
-  /** Creates options without an archive, and with the defaults for the search for wrong stores. */
-  public MaintenanceOptions(
-      Duration compactionPeriod, long compactionRevisions, long quotaBytes, boolean disarmNoSpace) {
-    this(
-        compactionPeriod,
-        compactionRevisions,
-        quotaBytes,
-        disarmNoSpace,
-        Optional.empty(),
-        DivergenceOptions.DEFAULT);
-  }
-
-  /** Returns the same options with an archive. */
-  public MaintenanceOptions withArchive(ArchiveOptions options) {
-    return new MaintenanceOptions(
-        compactionPeriod,
-        compactionRevisions,
-        quotaBytes,
-        disarmNoSpace,
-        Optional.of(options),
-        divergence);
-  }
-
   /** Returns the same options with another search for wrong stores. */
   public MaintenanceOptions with(DivergenceOptions other) {
     return new MaintenanceOptions(
-        compactionPeriod, compactionRevisions, quotaBytes, disarmNoSpace, archive, other);
+        compactionPeriod, compactionRevisions, quotaBytes, disarmNoSpace, other);
   }
 
   /** Returns options without automatic compaction and without a quota. */
   public static MaintenanceOptions none() {
-    return new MaintenanceOptions(Duration.ZERO, 0, Quota.UNLIMITED, false);
+    return new MaintenanceOptions(
+        Duration.ZERO, 0, Quota.UNLIMITED, false, DivergenceOptions.DEFAULT);
   }
 }

@@ -36,33 +36,9 @@ public record MemberOptions(
     advertiseClientUrls = List.copyOf(advertiseClientUrls);
   }
 
-  /** Creates the options of a member with at most one address for the other members. */
-  public MemberOptions(
-      String name,
-      Path dataDirectory,
-      Optional<InetSocketAddress> peerListen,
-      List<URI> advertisePeerUrls,
-      List<URI> advertiseClientUrls,
-      Optional<TlsOptions> peerTls,
-      RaftLogOptions log) {
-    this(
-        name,
-        dataDirectory,
-        peerListen.map(List::<SocketAddress>of).orElse(List.of()),
-        advertisePeerUrls,
-        advertiseClientUrls,
-        new PeerAccess(peerTls),
-        log);
-  }
-
   /** Returns the TLS between members; empty for connections in the clear. */
   public Optional<TlsOptions> peerTls() {
     return security.tls();
-  }
-
-  /** Returns the first host and port of {@link #peerSockets}; empty if there is none. */
-  public Optional<InetSocketAddress> peerListen() {
-    return peerPorts().stream().findFirst();
   }
 
   /** Returns true if the peer port accepts only members with a trusted certificate. */

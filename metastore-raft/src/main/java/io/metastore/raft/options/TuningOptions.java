@@ -33,25 +33,8 @@ public record TuningOptions(
           Duration.ofMinutes(10),
           false,
           Duration.ofMinutes(5),
-          new Limits(5000, 1536 * 1024, 128));
-
-  /** Creates options whose memory budget is the whole heap. */
-  public TuningOptions(
-      Duration heartbeatInterval,
-      Duration electionTimeout,
-      Duration watchProgressInterval,
-      boolean leaseCheckpoints,
-      Duration tokenTtl,
-      Limits limits) {
-    this(
-        heartbeatInterval,
-        electionTimeout,
-        watchProgressInterval,
-        leaseCheckpoints,
-        tokenTtl,
-        limits,
-        MemoryBudget.ofHeap().bytes());
-  }
+          new Limits(5000, 1536 * 1024, 128, 0, Duration.ZERO),
+          MemoryBudget.ofHeap().bytes());
 
   /**
    * Limits of clients' requests.
@@ -67,12 +50,7 @@ public record TuningOptions(
       int requestBytesMax,
       int txnOpsMax,
       int keyBytesMax,
-      Duration requestTimeout) {
-    /** Creates limits that allow keys of any length, with the default request timeout. */
-    public Limits(int proposalQueueMax, int requestBytesMax, int txnOpsMax) {
-      this(proposalQueueMax, requestBytesMax, txnOpsMax, 0, Duration.ZERO);
-    }
-  }
+      Duration requestTimeout) {}
 
   /** Returns the same options with other limits for the keys of puts and the time of requests. */
   public TuningOptions withLimits(int keyBytesMax, Duration requestTimeout) {

@@ -1,7 +1,7 @@
 package io.metastore.raft.explorer;
 
 import io.metastore.api.file.FileTrees;
-import io.metastore.testkit.rotation.Rotation;
+import io.metastore.support.rotation.Rotation;
 import io.metastore.testkit.storage.Seed;
 import java.io.IOException;
 import java.nio.file.Files;

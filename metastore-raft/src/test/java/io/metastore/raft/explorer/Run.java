@@ -182,7 +182,7 @@ final class Run {
   }
 
   InetSocketAddress address() {
-    return options.member().peerListen().orElseThrow();
+    return options.member().peerPorts().getFirst();
   }
 
   int number() {

@@ -50,7 +50,7 @@ final class NodeOptionsCheckTest {
             Duration.ofMinutes(10),
             false,
             Duration.ofMinutes(5),
-            new TuningOptions.Limits(queueMax, requestBytesMax, 128),
+            new TuningOptions.Limits(queueMax, requestBytesMax, 128, 0, Duration.ZERO),
             memoryBytes),
         MaintenanceOptions.none(),
         "3.6.0",

@@ -21,7 +21,7 @@ import io.metastore.raft.ratis.rpc.PeerServer;
 import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.RequestKind;
-import io.metastore.testkit.TestThread;
+import io.metastore.support.TestThread;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
 import java.lang.ref.WeakReference;

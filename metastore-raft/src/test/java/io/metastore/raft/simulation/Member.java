@@ -1,5 +1,7 @@
 package io.metastore.raft.simulation;
 
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryShare;
 import io.metastore.core.ReplicatedStore;
 import io.metastore.core.apply.ApplyListeners;
 import io.metastore.core.apply.PublishedStore;
@@ -32,6 +34,7 @@ import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerLink;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -111,7 +114,7 @@ final class Member {
             () -> expirer[0].wake());
     proposer = log.proposer;
     barrier = new ReadBarrier(log, timer, 1 << 10, TIMEOUT, NodeMetrics.NONE);
-    Consensus consensus = new Consensus(proposer, barrier, log::status);
+    Consensus consensus = new Consensus(proposer, barrier, log::status, InstantSource.system());
     expirer[0] =
         new LeaseExpirer(
             consensus,
@@ -220,7 +223,13 @@ final class Member {
                 new Quota(Quota.UNLIMITED, () -> 0, Hooks::nanoTime),
                 MemoryGuard.unlimited(views::acquire),
                 SNAPSHOTS),
-            new ReplicatedStore.Settings(TTL_SECONDS, 1 << 20, 128, "3.6.0")));
+            new ReplicatedStore.Settings(
+                TTL_SECONDS,
+                1 << 20,
+                128,
+                "3.6.0",
+                MemoryBudget.ofHeap().bytes(MemoryShare.REPLY),
+                0)));
   }
 
   /** Runs for election after its removal, and is rejected by the others. */

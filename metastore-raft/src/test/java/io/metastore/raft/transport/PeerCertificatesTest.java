@@ -11,7 +11,7 @@ import io.metastore.core.tls.ProtocolOptions;
 import io.metastore.core.tls.TlsOptions;
 import io.metastore.core.tls.TrustOptions;
 import io.metastore.core.tls.TrustOptions.Verified;
-import io.metastore.testkit.RevocationList;
+import io.metastore.support.RevocationList;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -9,7 +9,7 @@ import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageSizes;
 import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
-import io.metastore.testkit.storage.ForwardingEngine;
+import io.metastore.support.ForwardingEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.metastore.client;
 
 import io.metastore.api.Metastore;
-import io.metastore.testkit.Etcd;
-import io.metastore.testkit.Installed;
+import io.metastore.support.Etcd;
+import io.metastore.support.Installed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

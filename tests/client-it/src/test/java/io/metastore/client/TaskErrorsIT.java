@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.jdi.ThreadReference;
+import io.metastore.support.TestThread;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.ShortJvm;
-import io.metastore.testkit.TestThread;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.metastore.api.Metastore;
 import io.metastore.api.backup.BackupPlan;
+import io.metastore.support.bucket.S3Server;
 import io.metastore.testkit.Await;
-import io.metastore.testkit.bucket.S3Server;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;

@@ -124,11 +124,6 @@ final class MatrixIT {
   }
 
   @Test
-  void clientWithoutTheBomStillBringsTheCore() throws IOException {
-    assertEquals(1, jars("boot-3-client", "metastore-core-.*").size());
-  }
-
-  @Test
   void rocksDbOfKafkaStreamsIsNamedAndTheRemedyWorks() throws Exception {
     assertSays(
         java("-cp", path(jars("kafka-streams", ".*")), KAFKA, "rocksdb", "memory"),

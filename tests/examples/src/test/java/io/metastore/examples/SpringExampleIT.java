@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.support.Installed;
 import io.metastore.testkit.Await;
-import io.metastore.testkit.Installed;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Metastore;
 import io.metastore.api.file.FileTrees;
+import io.metastore.support.Installed;
 import io.metastore.testkit.Await;
-import io.metastore.testkit.Installed;
 import io.metastore.testkit.network.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -52,7 +52,7 @@ class AdvisedProgramsTest {
 
     Set<String> missing = new TreeSet<>();
     for (Path file : tree.mainJava()) {
-      if (!file.startsWith("libraries/testkit")) {
+      if (!file.startsWith("libraries/testkit") && !file.startsWith("tests")) {
         PROGRAM
             .matcher(texts(tree.read(file)))
             .results()

@@ -50,7 +50,7 @@ final class ThreadRules {
 
   /** Returns true for the sources of members, servers and clients, but not of test tools. */
   static boolean applies(JavaSource source) {
-    return !source.packageName().matches("io.metastore.(testkit|junit|bench)\\b.*")
+    return !source.packageName().matches("io.metastore.(testkit|support|junit|bench)\\b.*")
         && !source.path().endsWith("TaskScope.java");
   }
 

@@ -18,10 +18,6 @@ import java.util.function.Supplier;
  */
 public record Consensus(
     Log log, Barrier readBarrier, Supplier<ConsensusStatus> statusSource, InstantSource clock) {
-  /** Creates the ports with this machine's clock. */
-  public Consensus(Log log, Barrier readBarrier, Supplier<ConsensusStatus> statusSource) {
-    this(log, readBarrier, statusSource, InstantSource.system());
-  }
 
   /** Port for writes. */
   public interface Log {

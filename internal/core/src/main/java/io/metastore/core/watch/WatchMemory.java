@@ -19,17 +19,6 @@ record WatchMemory(MemoryPool watches, MemoryPool changes, MemoryPool events) {
   /** Room for a revision of the size that gRPC clients accept by default. */
   private static final long EVENT_BYTES_MIN = 8L << 20;
 
-  /** Limit for the changes of a hub without a budget. */
-  private static final long FIXED_CHANGE_BYTES_MAX = 16L << 20;
-
-  /** Returns memory that belongs to no budget. The events get half as much as the watchers. */
-  static WatchMemory fixed(long watchesBytesMax) {
-    return new WatchMemory(
-        MemoryPool.of(watchesBytesMax),
-        MemoryPool.of(FIXED_CHANGE_BYTES_MAX),
-        MemoryPool.of(Math.max(EVENT_BYTES_MIN, watchesBytesMax / 2)));
-  }
-
   static WatchMemory of(MemoryBudget memory) {
     return new WatchMemory(
         memory.pool(MemoryShare.WATCHES),

@@ -12,6 +12,7 @@ import io.metastore.core.consensus.Reply;
 import io.metastore.core.message.Proposal;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,7 +127,7 @@ final class FakeConsensus implements LocalProposals {
             return readBarrier();
           }
         };
-    return new Consensus(this::propose, barrier, this::status);
+    return new Consensus(this::propose, barrier, this::status, InstantSource.system());
   }
 
   CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {

@@ -7,6 +7,7 @@ import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.consensus.NodeMetrics;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +46,8 @@ final class LeaseForwardingTest implements LeasePeers {
         new Consensus(
             (proposal, timeout) -> new CompletableFuture<>(),
             CompletableFuture::new,
-            () -> new ConsensusStatus(1, SELF, leaderId, 1, 0, 0, false));
+            () -> new ConsensusStatus(1, SELF, leaderId, 1, 0, 0, false),
+            InstantSource.system());
     LeaseExpirer expirer =
         new LeaseExpirer(
             consensus,

@@ -108,7 +108,7 @@ final class LeaseRig implements AutoCloseable {
                     new Quota(Quota.UNLIMITED, () -> 0, System::nanoTime),
                     MemoryGuard.unlimited(stateMachine::acquire),
                     Engines.snapshots(stateMachine::acquire)),
-                new ReplicatedStore.Settings(TTL_MIN, 1 << 20, 128, "3.6.0", REPLY_BYTES_MAX)));
+                new ReplicatedStore.Settings(TTL_MIN, 1 << 20, 128, "3.6.0", REPLY_BYTES_MAX, 0)));
     expirer.check();
   }
 

@@ -3,6 +3,8 @@ package io.metastore.core.lock;
 import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.Engines;
 import io.metastore.core.ReplicatedStore;
@@ -37,6 +39,7 @@ import io.metastore.testkit.Await;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -101,7 +104,8 @@ final class LockRig implements AutoCloseable {
                     new Quota(Quota.UNLIMITED, () -> 0, () -> 0),
                     MemoryGuard.unlimited(machine::acquire),
                     Engines.snapshots(machine::acquire)),
-                new ReplicatedStore.Settings(2, 1 << 20, 128, "3.6.0")));
+                new ReplicatedStore.Settings(
+                    2, 1 << 20, 128, "3.6.0", MemoryBudget.ofHeap().bytes(MemoryShare.REPLY), 0)));
   }
 
   /** Returns the reply to the last proposal. Call it on the thread that has proposed. */
@@ -220,7 +224,7 @@ final class LockRig implements AutoCloseable {
     private long index;
 
     Consensus ports() {
-      return new Consensus(this::propose, this::readBarrier, this::status);
+      return new Consensus(this::propose, this::readBarrier, this::status, InstantSource.system());
     }
 
     CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {

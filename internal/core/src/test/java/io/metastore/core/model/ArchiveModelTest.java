@@ -20,7 +20,7 @@ import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.VersionKey;
-import io.metastore.testkit.model.ModelCheck;
+import io.metastore.support.model.ModelCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -12,7 +12,7 @@ import io.metastore.core.backup.store.StoreWriter;
 import io.metastore.core.compact.StoreHash;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreMeta;
-import io.metastore.testkit.model.ModelCheck;
+import io.metastore.support.model.ModelCheck;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,6 +1,6 @@
 package io.metastore.core.model;
 
-import io.metastore.testkit.model.ModelCheck;
+import io.metastore.support.model.ModelCheck;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Test that compares core with the model of the testkit, on each engine. */
+/** Test that compares core with the model of etcd, on each engine. */
 final class CoreModelTest {
   @TempDir Path directory;
 

@@ -13,6 +13,7 @@ import io.metastore.core.message.ArchivedEntry;
 import io.metastore.core.message.Proposal;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -97,7 +98,7 @@ final class LogList implements LocalProposals {
   }
 
   Consensus ports() {
-    return new Consensus(this::propose, this::readBarrier, this::status);
+    return new Consensus(this::propose, this::readBarrier, this::status, InstantSource.system());
   }
 
   CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {

@@ -2,6 +2,8 @@ package io.metastore.core.model;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.api.storage.StorageOptions;
@@ -28,9 +30,9 @@ import io.metastore.core.quota.Quota;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.watch.WatchHub;
 import io.metastore.core.watch.WatchHubOptions;
-import io.metastore.testkit.model.Answer;
-import io.metastore.testkit.model.KeyChange;
-import io.metastore.testkit.model.Subject;
+import io.metastore.support.model.Answer;
+import io.metastore.support.model.KeyChange;
+import io.metastore.support.model.Subject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -122,7 +124,12 @@ final class Member implements AutoCloseable {
                       MemoryGuard.unlimited(stateMachine::acquire),
                       Engines.snapshots(published::acquire)),
                   new ReplicatedStore.Settings(
-                      LIMITS.leaseTtlMin(), RESPONSE_BYTES_MAX, LIMITS.txnOpsMax(), "3.6.0")));
+                      LIMITS.leaseTtlMin(),
+                      RESPONSE_BYTES_MAX,
+                      LIMITS.txnOpsMax(),
+                      "3.6.0",
+                      MemoryBudget.ofHeap().bytes(MemoryShare.REPLY),
+                      0)));
       scope.fork("expirer", expirer::run);
       watcher =
           new WatchCollector(

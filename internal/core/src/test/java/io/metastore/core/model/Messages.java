@@ -13,14 +13,14 @@ import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchCreateRequest.FilterType;
-import io.metastore.testkit.model.Command.Alarm;
-import io.metastore.testkit.model.Command.Compare;
-import io.metastore.testkit.model.Command.Delete;
-import io.metastore.testkit.model.Command.Operation;
-import io.metastore.testkit.model.Command.Put;
-import io.metastore.testkit.model.Command.Range;
-import io.metastore.testkit.model.Command.Txn;
-import io.metastore.testkit.model.Command.Watch;
+import io.metastore.support.model.Command.Alarm;
+import io.metastore.support.model.Command.Compare;
+import io.metastore.support.model.Command.Delete;
+import io.metastore.support.model.Command.Operation;
+import io.metastore.support.model.Command.Put;
+import io.metastore.support.model.Command.Range;
+import io.metastore.support.model.Command.Txn;
+import io.metastore.support.model.Command.Watch;
 import java.nio.charset.StandardCharsets;
 
 /** Converter from the model's commands to etcd's messages. */

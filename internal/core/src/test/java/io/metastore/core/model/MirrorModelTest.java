@@ -23,7 +23,7 @@ import io.metastore.core.message.MirrorEnd;
 import io.metastore.core.message.MirrorPiece;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.mvcc.PublishedView;
-import io.metastore.testkit.model.ModelCheck;
+import io.metastore.support.model.ModelCheck;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

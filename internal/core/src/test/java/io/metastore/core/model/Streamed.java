@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.metastore.core.KeyStream;
 import io.metastore.core.message.RangeResponse;
-import io.metastore.testkit.model.Answer;
+import io.metastore.support.model.Answer;
 import java.util.concurrent.CompletableFuture;
 
 /** Collector of a streamed range. */

@@ -212,7 +212,7 @@ final class TypedWatch implements Watch {
   }
 
   @Override
-  public boolean onActivity(Runnable action) {
+  public void onActivity(Runnable action) {
     onActivity = Objects.requireNonNull(action, "action");
     boolean happened;
     lock.lock();
@@ -224,7 +224,6 @@ final class TypedWatch implements Watch {
     if (happened || reconnections() > 0) {
       action.run();
     }
-    return true;
   }
 
   @Override

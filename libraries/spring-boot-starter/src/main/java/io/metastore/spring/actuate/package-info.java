@@ -3,6 +3,8 @@
  *
  * <p>Thread-safe. Probes run on the thread that asks. This package may use {@code store}, {@code
  * config} and {@code lock}.
+ *
+ * <p>All types of this package are internal, and any release may change them.
  */
 @NullMarked
 package io.metastore.spring.actuate;

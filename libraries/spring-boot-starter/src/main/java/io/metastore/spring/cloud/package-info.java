@@ -6,6 +6,8 @@
  *
  * <p>Thread-safe. The only thread of the package repeats a failed first lookup. The package uses
  * the packages {@code store} and {@code config}.
+ *
+ * <p>All types of this package are internal, and any release may change them.
  */
 @NullMarked
 package io.metastore.spring.cloud;

@@ -6,6 +6,9 @@
  * Afterwards one thread applies all changes.
  *
  * <p>This package may use {@code store} and {@code logging}.
+ *
+ * <p>Applications may use only {@link io.metastore.spring.config.MetastoreConfigChangedEvent}. The
+ * other types are internal, and any release may change them.
  */
 @NullMarked
 package io.metastore.spring.config;

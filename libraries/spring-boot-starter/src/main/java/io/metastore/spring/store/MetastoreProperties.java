@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.unit.DataSize;
@@ -56,14 +55,6 @@ public record MetastoreProperties(
       @Nullable String username,
       @Nullable String password,
       @DefaultValue("false") boolean followMembers) {
-    /** Marks the constructor that Boot uses. */
-    @ConstructorBinding
-    public Remote {}
-
-    /** Creates the properties of endpoints that do not change. */
-    public Remote(List<String> endpoints, @Nullable String username, @Nullable String password) {
-      this(endpoints, username, password, false);
-    }
 
     @Override
     public String toString() {
@@ -104,17 +95,7 @@ public record MetastoreProperties(
         @Nullable Duration history,
         @Nullable Long revisions,
         @Nullable DataSize quota,
-        @Nullable DataSize maxKeyBytes) {
-      /** Marks the constructor that Boot uses. */
-      @ConstructorBinding
-      public Maintenance {}
-
-      /** Creates limits that allow keys of any length. */
-      public Maintenance(
-          @Nullable Duration history, @Nullable Long revisions, @Nullable DataSize quota) {
-        this(history, revisions, quota, null);
-      }
-    }
+        @Nullable DataSize maxKeyBytes) {}
 
     /**
      * Cluster of an embedded store.
@@ -152,16 +133,7 @@ public record MetastoreProperties(
       @Nullable String certificate,
       @Nullable String key,
       @Nullable String authorities,
-      @Nullable String bundle) {
-    /** Marks the constructor that Boot uses. */
-    @ConstructorBinding
-    public Tls {}
-
-    /** Creates the properties of PEM files. */
-    public Tls(@Nullable String certificate, @Nullable String key, @Nullable String authorities) {
-      this(certificate, key, authorities, null);
-    }
-  }
+      @Nullable String bundle) {}
 
   /**
    * Imports of configuration.

@@ -22,7 +22,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.io.support.SpringFactoriesLoader;
 
 /** Opener of the store that the properties describe. */
@@ -31,11 +30,6 @@ public final class StoreOpener {
   private static final String ENDPOINTS = "metastore.remote.endpoints";
 
   private StoreOpener() {}
-
-  /** Like {@link #open(MetastoreProperties, ConfigurableApplicationContext)}, without bundles. */
-  public static Metastore open(MetastoreProperties properties) {
-    return open(properties, new GenericApplicationContext());
-  }
 
   /**
    * Opens or connects the store, which the caller must close. It waits for a quorum only with

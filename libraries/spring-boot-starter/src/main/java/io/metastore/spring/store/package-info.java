@@ -4,6 +4,9 @@
  *
  * <p>Everything here runs on the thread that starts the application. No message contains a
  * password. This package uses no other package of the starter.
+ *
+ * <p>Applications may use only {@link io.metastore.spring.store.StoreCustomizer}. The other types
+ * are internal, and any release may change them.
  */
 @NullMarked
 package io.metastore.spring.store;

@@ -2,10 +2,10 @@ package io.metastore.spring.deployment;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.metastore.support.MemberNetwork;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import io.metastore.testkit.network.LinkFault;
-import io.metastore.testkit.network.MemberNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

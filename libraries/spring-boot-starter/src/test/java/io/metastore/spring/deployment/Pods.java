@@ -2,9 +2,9 @@ package io.metastore.spring.deployment;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.metastore.support.MemberNetwork;
 import io.metastore.testkit.ShortJvm;
 import io.metastore.testkit.network.FreePorts;
-import io.metastore.testkit.network.MemberNetwork;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

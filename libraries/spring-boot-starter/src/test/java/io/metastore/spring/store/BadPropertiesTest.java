@@ -237,7 +237,7 @@ final class BadPropertiesTest {
         read(
             "R.endpoints= http://a:1 , http://b:2,;R.password=SECRET ;E.directory=;tls=;locks.ttl=3s ");
     assertEquals(
-        new MetastoreProperties.Remote(List.of("http://a:1", "http://b:2"), null, "SECRET "),
+        new MetastoreProperties.Remote(List.of("http://a:1", "http://b:2"), null, "SECRET ", false),
         read.remote());
     assertNull(read.embedded());
     assertEquals(Duration.ofSeconds(3), read.locks().ttl());

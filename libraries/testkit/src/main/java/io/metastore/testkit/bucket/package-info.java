@@ -1,5 +1,0 @@
-/** A real S3 server for MetaStore's own tests of backups. */
-@NullMarked
-package io.metastore.testkit.bucket;
-
-import org.jspecify.annotations.NullMarked;

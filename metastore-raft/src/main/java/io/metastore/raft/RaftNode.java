@@ -3,8 +3,6 @@ package io.metastore.raft;
 import io.metastore.api.AutoCluster;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryPool;
-import io.metastore.api.storage.StorageEngine;
-import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageSizes;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.apply.ApplyListeners;
@@ -30,13 +28,11 @@ import io.metastore.raft.apply.ReplaceableEngine;
 import io.metastore.raft.autopilot.Autopilot;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
-import io.metastore.raft.directory.NodeStorage;
 import io.metastore.raft.disk.MemberDisks;
 import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.lifecycle.CloseSequence;
 import io.metastore.raft.lifecycle.ReplayReport;
 import io.metastore.raft.maintenance.AutoFinalization;
-import io.metastore.raft.maintenance.DamageMark;
 import io.metastore.raft.maintenance.VersionGuard;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
@@ -60,7 +56,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Running member. It opens the store, and connects {@link Replication}, {@link StoreUpkeep} and
+ * Running member. It connects the {@link OpenedStore}, {@link Replication}, {@link StoreUpkeep} and
  * {@link ClientServices} by the state machine. Its {@link Lifecycle} runs and closes them.
  *
  * <p>Thread-safe.
@@ -98,18 +94,12 @@ final class RaftNode implements Node, TestHooks {
     backups = start.backups();
     CloseSequence closing = start.closing();
     String name = options.member().name();
-    memory = new MemoryBudget(options.tuning().memoryBytes());
-    disks = MemberDisks.of(directory);
-    StorageEngine opened = NodeStorage.open(options.engine(), directory, memory.bytes());
-    engine = new ReplaceableEngine(opened, options.metrics(), disks.store());
-    closing.add("engine", engine::close);
-    StorageException damage = DamageMark.verify(name, directory.path(), engine).orElse(null);
-    Readers readers = new Readers(options, memory, engine);
-    views =
-        damage == null
-            ? PublishedStore.open(engine, readers.disk)
-            : PublishedStore.openDamaged(engine, readers.disk);
-    closing.add("state machine", views::close);
+    OpenedStore store = OpenedStore.open(options, directory, closing);
+    memory = store.memory();
+    disks = store.disks();
+    engine = store.engine();
+    views = store.views();
+    Readers readers = store.readers();
 
     // The timer has a scope of its own: the close after a failed task needs timeouts.
     CompletableFuture<Throwable> timerFailure = new CompletableFuture<>();
@@ -117,7 +107,7 @@ final class RaftNode implements Node, TestHooks {
     closing.add("timer", timerScope);
     timer = ScopeTimer.start(timerScope);
 
-    replication = new Replication(start, memory, disks, views, timer, damage);
+    replication = new Replication(start, memory, disks, views, timer, store.damage());
     upkeep = new StoreUpkeep(start, memory, engine, views, readers.replies, replication.clock());
     clients =
         new ClientServices(

@@ -5,11 +5,9 @@ import io.metastore.api.Bootstrap;
 import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions;
-import io.metastore.api.TlsSource;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
-import io.metastore.api.net.Urls;
 import io.metastore.api.provider.EmbeddedProvider;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.backup.archive.ArchiveChoice;
@@ -18,11 +16,8 @@ import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.location.Location;
 import io.metastore.backup.snapshot.SnapshotFile;
-import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.task.Failures;
-import io.metastore.core.tls.TlsOptions;
-import io.metastore.core.tls.TrustOptions;
 import io.metastore.protocol.typed.TypedMetastore;
 import io.metastore.raft.InstalledEngines;
 import io.metastore.raft.LoneStore;
@@ -30,25 +25,15 @@ import io.metastore.raft.Node;
 import io.metastore.raft.ProgramGate;
 import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.embedded.FrontEndProvider.FrontEnd;
-import io.metastore.raft.options.ClusterEntry;
-import io.metastore.raft.options.ClusterOptions;
-import io.metastore.raft.options.DivergenceOptions;
-import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.FileErrors;
-import io.metastore.raft.options.MaintenanceOptions;
-import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
-import io.metastore.raft.options.SystemText;
-import io.metastore.raft.options.TuningOptions;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -56,9 +41,6 @@ import org.slf4j.LoggerFactory;
 
 /** Provider of embedded stores: each is a node in this JVM. */
 public final class NodeProvider implements EmbeddedProvider<EmbeddedSetup, Metastore> {
-  /** Version of the etcd API that a node reports, the same as in {@code metastore-app}. */
-  private static final String ETCD_VERSION = "3.7.1";
-
   private static final Duration READY_CHECK_INTERVAL = Duration.ofSeconds(1);
 
   static final FrontEnd NO_FRONT_END =
@@ -100,7 +82,7 @@ public final class NodeProvider implements EmbeddedProvider<EmbeddedSetup, Metas
     }
     StorageEngineProvider engine = engine(member.storage());
     try {
-      NodeOptions options = nodeOptions(setup, engine, directory, List.of());
+      NodeOptions options = EmbeddedOptions.of(setup, engine, directory, List.of());
       long bump = revisionBump == JUMP ? MemberRestore.JUMP : revisionBump;
       var unused = restore(MemberRestore.of(options, options.cluster()), file, bump);
     } catch (StartException e) {
@@ -163,7 +145,7 @@ public final class NodeProvider implements EmbeddedProvider<EmbeddedSetup, Metas
       throws StartException, InterruptedException {
     OpenOptions options = setup.options();
     List<URI> endpoints = planned == null ? List.of() : List.of(planned.url(options));
-    NodeOptions ofNode = nodeOptions(setup, engine, directory.path(), endpoints);
+    NodeOptions ofNode = EmbeddedOptions.of(setup, engine, directory.path(), endpoints);
     EmbeddedNode embedded =
         EmbeddedNode.start(ofNode, EmbeddedNode.FIRST_PAUSE, () -> start(ofNode, setup, planned));
     try {
@@ -268,95 +250,6 @@ public final class NodeProvider implements EmbeddedProvider<EmbeddedSetup, Metas
     try (directory) {
       node.close();
     }
-  }
-
-  private static NodeOptions nodeOptions(
-      EmbeddedSetup setup, StorageEngineProvider engine, Path directory, List<URI> endpoints)
-      throws StartException {
-    SystemText.check(directory);
-    OpenOptions options = setup.options();
-    boolean fixed = options.cluster().isEmpty();
-
-    // Only a running cluster that switches to TLS has a use for a port in the clear.
-    if (options.tls().isPresent()
-        && options.peerListen().getPort() != 0
-        && !Urls.isSecure(options.peerUrl())
-        && !Node.hasData(directory)) {
-      throw new StartException(
-          "the peer URL "
-              + options.peerUrl()
-              + " must begin with https:// because this member has a certificate for the others");
-    }
-    String token = options.token();
-    if (fixed && options.peerListen().getPort() == 0 && token.equals(OpenOptions.ALONE)) {
-      try {
-        token = ClusterToken.of(directory, token);
-      } catch (IOException e) {
-        throw new StartException("data-dir: " + directory + " cannot be used: " + e, e);
-      }
-    }
-    MemberOptions withPeers =
-        MemberOptions.of(
-                options.name(),
-                directory,
-                options.peerListen(),
-                List.of(options.peerUrl()),
-                endpoints)
-            .withPeerTransport(options.peerTransport());
-    return new NodeOptions(
-        fixed && options.peerListen().getPort() == 0
-            ? withPeers.withoutPeers()
-            : options.tls().map(tls -> withPeers.withPeerTls(peerTls(tls))).orElse(withPeers),
-        new EngineOptions(engine, options.storageSettings()),
-        cluster(options, token),
-        tuning(setup),
-        new MaintenanceOptions(
-            options.history(),
-            options.revisions(),
-            options.quotaBytes(),
-            options.quotaAutoDisarm(),
-            DivergenceOptions.DEFAULT),
-        ETCD_VERSION,
-        NodeMetrics.NONE);
-  }
-
-  private static TuningOptions tuning(EmbeddedSetup setup) {
-    OpenOptions options = setup.options();
-    TuningOptions defaults = TuningOptions.DEFAULTS;
-    return new TuningOptions(
-        options.heartbeatInterval(),
-        options.electionTimeout(),
-        defaults.watchProgressInterval(),
-        defaults.leaseCheckpoints(),
-        defaults.tokenTtl(),
-        new TuningOptions.Limits(
-            defaults.limits().proposalQueueMax(),
-            options.requestBytesMax() > 0
-                ? options.requestBytesMax()
-                : defaults.limits().requestBytesMax(),
-            options.txnOpsMax() > 0 ? options.txnOpsMax() : defaults.limits().txnOpsMax(),
-            options.keyBytesMax(),
-            options.requestTimeout()),
-        options.memoryBytes());
-  }
-
-  private static ClusterOptions cluster(OpenOptions options, String token) {
-    Map<String, List<URI>> members = new HashMap<>(options.founders());
-    ClusterEntry entry =
-        options.bootstrap() instanceof Bootstrap.FoundOrJoin
-            ? ClusterEntry.FOUND_OR_JOIN
-            : ClusterEntry.FOUND_OR_FAIL;
-    if (options.bootstrap() instanceof Bootstrap.Join join) {
-      join.members().forEach(url -> members.put("at " + url.getAuthority(), List.of(url)));
-      ClusterEntry learner = join.replica() ? ClusterEntry.REPLICA : ClusterEntry.JOIN_AS_LEARNER;
-      entry = join.promoted() ? ClusterEntry.JOIN : learner;
-    }
-    return ClusterOptions.ofNew(members, token).withEntry(entry);
-  }
-
-  private static TlsOptions peerTls(TlsSource source) {
-    TlsOptions tls = TlsOptions.of(source, TrustOptions.Verified.BOTH);
-    return tls.withTrust(tls.trust().withSourceChecked().withServersOnly());
   }
 
   private static StorageEngineProvider engine(String name) {

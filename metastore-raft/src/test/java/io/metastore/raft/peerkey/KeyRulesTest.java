@@ -46,6 +46,16 @@ final class KeyRulesTest {
     assertTrue(key.isRequired());
   }
 
+  @Test
+  void theOnlyVoterReplacesNoKeyThatAReplicaHas() {
+    ByteString lost = new Secret(Secret.random()).fingerprint();
+    PeerKeyRecord key = PeerKeyRecord.newBuilder().setFingerprint(lost).setRequired(true).build();
+    KeyHolder holder = KeyHolder.newBuilder().setFingerprint(lost).build();
+    var table = new KeyTable(true, true, key, List.of(), Map.of(1L, holder, 2L, holder));
+    var rules = new KeyRules(table, ByteString.EMPTY, false, Set.of(1L), Set.of(1L), true);
+    assertEquals(KeyRules.Step.WAIT, rules.next());
+  }
+
   /** Members that stop and return, and a log that commits proposals late or never. */
   private static final class Cluster {
     private final Random random;

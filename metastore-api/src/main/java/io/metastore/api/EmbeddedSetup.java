@@ -371,6 +371,7 @@ public final class EmbeddedSetup {
    *
    * @hidden
    */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
   public OpenOptions options() {
     return options;
   }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
 public final class OpenOptions implements Cloneable {
   /** Name and token of a member that the program has not named. */
   public static final String ALONE = "embedded";

@@ -78,7 +78,7 @@ public final class RemoteSetup {
    */
   @CanIgnoreReturnValue
   public Metastore connect() {
-    return Providers.connect(options);
+    return Providers.<ConnectOptions, Metastore>remote(provider -> provider.connect(options));
   }
 
   /**
@@ -86,6 +86,7 @@ public final class RemoteSetup {
    *
    * @hidden
    */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
   public ConnectOptions options() {
     return options;
   }

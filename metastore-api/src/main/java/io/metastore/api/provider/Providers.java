@@ -45,14 +45,14 @@ public final class Providers {
         provider -> call.apply((EmbeddedProvider<O, S>) provider));
   }
 
-  /** Connects to servers. */
+  /** Makes a call to the provider of clients. */
   @SuppressWarnings("unchecked") // Each provider has the same type arguments.
-  public static <O, S> S connect(O options) {
+  public static <O, S> S remote(Function<RemoteProvider<O, S>, S> call) {
     return call(
         RemoteProvider.class,
         RELOCATED,
         "metastore-client",
-        provider -> ((RemoteProvider<O, S>) provider).connect(options));
+        provider -> call.apply((RemoteProvider<O, S>) provider));
   }
 
   private static <R> R call(

@@ -31,8 +31,8 @@ final class RecipeSession implements RecipeSlot.Content {
   private final Additions additions;
   private final QueueViews views = new QueueViews();
   private final KeyTurns turns = new KeyTurns();
-  // A future completes when its contender has won or has left the queue. The task wakes it.
-  private final Map<CompletableFuture<Void>, Runnable> waiters = new ConcurrentHashMap<>();
+  // By the task that wakes a contender. A future completes when that contender has won or has left.
+  private final Map<Runnable, CompletableFuture<Void>> waiters = new ConcurrentHashMap<>();
   private final Set<Candidature> candidatures = ConcurrentHashMap.newKeySet();
 
   private RecipeSession(RecipeSlot slot) {
@@ -65,11 +65,11 @@ final class RecipeSession implements RecipeSlot.Content {
   <T> T whileOpen(Runnable wake, Supplier<T> wait) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     // Before the wait calls requireOpen(): either that throws, or beforeClose() sees the contender.
-    waiters.put(done, wake);
+    waiters.put(wake, done);
     try {
       return wait.get();
     } finally {
-      waiters.remove(done);
+      waiters.remove(wake);
       done.complete(null);
     }
   }
@@ -110,8 +110,8 @@ final class RecipeSession implements RecipeSlot.Content {
     long began = System.nanoTime();
     List<Candidature> ending = List.copyOf(candidatures);
     ending.forEach(Candidature::askAsLoss);
-    List<CompletableFuture<Void>> leaving = new ArrayList<>(waiters.keySet());
-    waiters.values().forEach(Runnable::run);
+    List<CompletableFuture<Void>> leaving = new ArrayList<>(waiters.values());
+    waiters.keySet().forEach(Runnable::run);
     views.endAll();
     // If the store does not answer, what is left ends with the TTL of its lease.
     Background.await(spares.closeAll(), SPARES_DELAY_MAX);

@@ -138,8 +138,8 @@ final class ConnectSecurelyTest {
   @Test
   void passwordIsNotInTheOptionsText() {
     RemoteSetup options = Metastore.remote("http://127.0.0.1:1").asUser("me", "secret");
-    assertFalse(options.toString().contains("secret"), options.toString());
-    assertTrue(options.toString().contains("me"), options.toString());
+    assertFalse(options.options().toString().contains("secret"), options.options().toString());
+    assertTrue(options.options().toString().contains("me"), options.options().toString());
   }
 
   @Test

@@ -191,7 +191,7 @@ final class TlsSourceTest {
     Path file = Path.of("file");
     TlsSource pem = TlsSource.ofPem(file, file, password);
     assertFails(wrong, "not https", () -> Metastore.remote("http://" + HERE + ":1").withTls(pem));
-    assertFalse(options.withTls(pem).toString().contains(SECRET));
+    assertFalse(options.withTls(pem).options().toString().contains(SECRET));
     assertFails(wrong, "trusted CAs", () -> serve(pem));
     assertFails(
         RefusedException.class, "no trusted CAs", () -> serve(TlsSource.of(keys, password)));

@@ -38,7 +38,6 @@ class JavadocIT {
         new ArrayList<>(
             List.of(
                 "-quiet",
-                "-nodeprecated",
                 "-Xdoclint:all",
                 "-Xmaxwarns",
                 "100000",

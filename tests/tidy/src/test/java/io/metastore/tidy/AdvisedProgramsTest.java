@@ -38,6 +38,7 @@ class AdvisedProgramsTest {
           "NativeLibrary.java: apk",
           "OwnCertificate.java: openssl",
           "Parameters.java: curl",
+          "SnapshotRestoreCommand.java: etcdctl",
           "UserResource.java: curl");
 
   @Test

@@ -1,5 +1,6 @@
 package io.metastore.app;
 
+import io.metastore.core.auth.Identity;
 import io.metastore.core.member.ClusterStore;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberAddRequest;
@@ -75,5 +76,10 @@ public final class FakeClusterStore implements ClusterStore {
   public CompletableFuture<MoveLeaderResponse> moveLeader(
       MoveLeaderRequest request, Duration timeout) {
     return CompletableFuture.completedFuture(MoveLeaderResponse.getDefaultInstance());
+  }
+
+  @Override
+  public ClusterStore as(Identity caller) {
+    return this;
   }
 }

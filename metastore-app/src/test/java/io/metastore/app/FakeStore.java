@@ -228,7 +228,7 @@ public final class FakeStore implements MetadataStore {
 
   /** Answers with two parts, the second with the header. */
   @Override
-  public KeyStream rangeStream(RangeRequest request) {
+  public KeyStream rangeStream(RangeRequest request, ReplyReader reader) {
     Iterator<RangeResponse> pieces =
         List.of(
                 RangeResponse.newBuilder().addAllKvs(keys.values()).build(),
@@ -423,11 +423,6 @@ public final class FakeStore implements MetadataStore {
   public CompletableFuture<OpenResponse<TxnResponse>> openTxn(
       TxnRequest request, Duration timeout, ReplyReader reader) {
     return txn(request, timeout).thenApply(OpenResponse::of);
-  }
-
-  @Override
-  public KeyStream rangeStream(RangeRequest request, ReplyReader reader) {
-    return rangeStream(request);
   }
 
   @Override

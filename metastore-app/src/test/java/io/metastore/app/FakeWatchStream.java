@@ -1,13 +1,16 @@
 package io.metastore.app;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.core.auth.Identity;
 import io.metastore.core.message.ResponseHeader;
+import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
 import io.metastore.core.watch.ServedWatchStream;
 import io.metastore.core.watch.WatchReceiver;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Fake watch stream that answers every request with "created" at once. */
@@ -64,4 +67,16 @@ public final class FakeWatchStream implements ServedWatchStream {
   public int ends() {
     return ends.get();
   }
+
+  @Override
+  public void restrictTo(Identity caller) {}
+
+  @Override
+  public void forEachWatch(Consumer<WatchCreateRequest> action) {}
+
+  @Override
+  public void handOver() {}
+
+  @Override
+  public void handOverSilently() {}
 }

@@ -4,10 +4,8 @@ import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.DivergenceOptions;
 import io.metastore.raft.options.EngineOptions;
-import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.NodeOptions;
-import io.metastore.raft.options.TuningOptions;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -128,8 +126,9 @@ record Fixture(String name, String engine) {
         MemberOptions.of("n" + number, directory, listen, peer, client),
         new EngineOptions(Nodes.provider(engine), Map.of()),
         ClusterOptions.ofNew(Map.of("n" + number, peer), "unused"),
-        TuningOptions.DEFAULTS.withElections(TestCluster.HEARTBEAT, TestCluster.ELECTION),
-        MaintenanceOptions.none().with(DivergenceOptions.DEFAULT.every(Duration.ofMillis(100))),
+        OptionVariants.elections(TestCluster.HEARTBEAT, TestCluster.ELECTION),
+        OptionVariants.comparing(
+            OptionVariants.NO_MAINTENANCE, DivergenceOptions.DEFAULT, Duration.ofMillis(100)),
         "3.6.0",
         NodeMetrics.NONE);
   }

@@ -82,7 +82,7 @@ public final class Nodes {
         new EngineOptions(provider, Map.of()),
         ClusterOptions.ofNew(Map.of("n1", List.of(PEER)), "test"),
         TuningOptions.DEFAULTS,
-        MaintenanceOptions.none(),
+        OptionVariants.NO_MAINTENANCE,
         "3.6.0",
         NodeMetrics.NONE);
   }
@@ -137,7 +137,7 @@ public final class Nodes {
         options.member(),
         options.engine(),
         options.cluster(),
-        options.tuning().withLimits(options.tuning().limits().keyBytesMax(), timeout),
+        OptionVariants.requestTimeout(options.tuning(), timeout),
         options.maintenance(),
         options.serverVersion(),
         options.metrics());

@@ -389,7 +389,7 @@ final class PeerKeyIT {
       // The others might turn authentication on again while n1 is down.
       NAMES.forEach(cluster::stop);
       NodeOptions usual = Nodes.withRequestTimeout(rejoining(cluster, "n1"), Duration.ofHours(1));
-      var patient = usual.tuning().withElections(TestCluster.HEARTBEAT, Duration.ofSeconds(50));
+      var patient = OptionVariants.elections(TestCluster.HEARTBEAT, Duration.ofSeconds(50));
       RaftNode n1 =
           (RaftNode) cluster.adopt("n1", Node.start(with(usual, usual.cluster(), patient)));
       until("a readable store", () -> n1.replication.readiness().allows(Need.SERIALIZABLE_READ));

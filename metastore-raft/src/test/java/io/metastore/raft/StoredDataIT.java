@@ -85,7 +85,7 @@ final class StoredDataIT {
   @MethodSource("fixtures")
   void aSingleMemberCanBeForcedIntoANewCluster(Fixture fixture) throws Exception {
     NodeOptions old = fixture.alone(2, fixture.unpack("cluster/n2", temp.resolve("n2")));
-    try (Node node = Nodes.startReady(with(old, old.cluster().forcingNew()))) {
+    try (Node node = Nodes.startReady(with(old, OptionVariants.forcingNew(old.cluster())))) {
       answers(fixture, "cluster").assertContents(node);
     }
   }

@@ -12,7 +12,6 @@ import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.NodeOptions;
-import io.metastore.raft.options.TuningOptions;
 import io.metastore.raft.testing.TestHooks;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
@@ -59,7 +58,7 @@ public final class TestCluster implements AutoCloseable {
   private final Duration heartbeat;
   private final Duration election;
   private List<BackupPlan> backups = List.of();
-  private MaintenanceOptions maintenance = MaintenanceOptions.none();
+  private MaintenanceOptions maintenance = OptionVariants.NO_MAINTENANCE;
   private DivergenceOptions divergence = DivergenceOptions.DEFAULT;
   private ClusterEntry entry = ClusterEntry.FOUND_BY_MAJORITY;
 
@@ -202,7 +201,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** Starts a member as the only one of a new cluster. */
   Node startForced(String name) throws Exception {
-    return start(options(name, Nodes.provider(engine), founding().forcingNew()));
+    return start(options(name, Nodes.provider(engine), OptionVariants.forcingNew(founding())));
   }
 
   /** Returns the options of a new cluster with all members that have a peer URL. */
@@ -274,7 +273,8 @@ public final class TestCluster implements AutoCloseable {
   private NodeOptions joining(String name, Set<String> others, StorageEngineProvider provider) {
     Set<String> known = new TreeSet<>(others);
     known.add(name);
-    return options(name, provider, ClusterOptions.ofRunning(urls(known), TOKEN));
+    return options(
+        name, provider, ClusterOptions.ofNew(urls(known), TOKEN).withEntry(ClusterEntry.ADDED));
   }
 
   /** Gives a running member another peer URL, and restarts it there. */
@@ -311,8 +311,8 @@ public final class TestCluster implements AutoCloseable {
             List.of(URI.create("http://client-of-" + name + ":2379"))),
         new EngineOptions(provider, Map.of()),
         cluster,
-        TuningOptions.DEFAULTS.withElections(heartbeat, election),
-        maintenance.with(divergence.every(COMPARISON)),
+        OptionVariants.elections(heartbeat, election),
+        OptionVariants.comparing(maintenance, divergence, COMPARISON),
         "3.6.0",
         figures(name));
   }

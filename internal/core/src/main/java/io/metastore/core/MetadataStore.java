@@ -119,13 +119,10 @@ public interface MetadataStore {
 
   /**
    * Reads keys in pieces that each take little memory, whatever the size of the range. Linearizable
-   * unless the request is serializable.
+   * unless the request is serializable. A sorted stream ends if its reader stops reading.
    *
    * @return the result, of which nothing has been read yet
    */
-  KeyStream rangeStream(RangeRequest request);
-
-  /** Reads keys in pieces for a client. A sorted stream ends if that client stops reading. */
   KeyStream rangeStream(RangeRequest request, ReplyReader reader);
 
   /**

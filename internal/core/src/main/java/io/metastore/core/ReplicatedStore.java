@@ -1,6 +1,5 @@
 package io.metastore.core;
 
-import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.storage.StorageSizes;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.auth.Identity;
@@ -84,23 +83,11 @@ public final class ReplicatedStore implements MetadataStore {
   private final LeaseFacade leases;
 
   /**
-   * Creates the façade for callers inside this process. Large replies are read on the executor for
-   * scans, and have no time limit.
-   */
-  public ReplicatedStore(Parts parts) {
-    this(parts, new LargeReplies(parts.scans(), LargeReplies.Limits.of(MemoryBudget.ofHeap())));
-  }
-
-  /**
    * Creates the façade for callers inside this process.
    *
    * @param replies the caller keeps ownership
+   * @param lagging returns true while the member does not keep up with its leader
    */
-  public ReplicatedStore(Parts parts, LargeReplies replies) {
-    this(parts, replies, () -> false);
-  }
-
-  /** Creates the façade of a member that can tell when it does not keep up with its leader. */
   public ReplicatedStore(Parts parts, LargeReplies replies, BooleanSupplier lagging) {
     this(
         parts,
@@ -357,11 +344,6 @@ public final class ReplicatedStore implements MetadataStore {
   @Override
   public CompletableFuture<Void> writeSnapshot(OutputStream out) {
     return parts.maintenance().snapshots().write(out);
-  }
-
-  @Override
-  public KeyStream rangeStream(RangeRequest request) {
-    return rangeStream(request, ReplyReader.LOCAL);
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.metastore.core.message.RangeRequest.SortOrder;
 import io.metastore.core.message.RangeRequest.SortTarget;
 import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.TxnRequest;
+import io.metastore.core.mvcc.KeyRanges;
 import java.util.List;
 
 /**
@@ -40,10 +41,7 @@ final class Requests {
             && request.getSortTarget() != SortTarget.KEY)) {
       throw MetastoreException.of(ErrorCode.RANGE_STREAM_ORDER);
     }
-    if (request.getMinModRevision() != 0
-        || request.getMaxModRevision() != 0
-        || request.getMinCreateRevision() != 0
-        || request.getMaxCreateRevision() != 0) {
+    if (KeyRanges.filters(request)) {
       throw MetastoreException.of(ErrorCode.RANGE_STREAM_FILTER);
     }
   }

@@ -50,6 +50,7 @@ final class CompetingListsTest {
   private final LargeReplies replies =
       new LargeReplies(
           Runnable::run,
+          Runnable::run,
           new LargeReplies.Limits(
               MemoryPool.of(0), places, MemoryPool.of(0), MemoryPool.of(0), 0, 64 << 20));
   private final StoreRig rig;
@@ -96,7 +97,8 @@ final class CompetingListsTest {
       var unused = rig.consensus.propose(Texts.put("l" + i, "v".repeat(1_000_000)), TIMEOUT);
     }
     MemoryBudget memory = new MemoryBudget(200 << 20);
-    try (LargeReplies six = new LargeReplies(Runnable::run, LargeReplies.Limits.of(memory))) {
+    try (LargeReplies six =
+        new LargeReplies(Runnable::run, Runnable::run, LargeReplies.Limits.of(memory))) {
       ReplicatedStore member = rig.withLargeRequests(six, 64 << 20);
       var alike =
           IntStream.range(0, 7)
@@ -161,7 +163,8 @@ final class CompetingListsTest {
   void aSortedStreamThatIsClosedBeforeItsPlaceEndsAsCancelled() {
     List.of("a", "b", "c", "d").forEach(caller -> assertTrue(list(caller, false).isDone()));
     KeyStream stream =
-        store.rangeStream(ALL.toBuilder().setSortTarget(RangeRequest.SortTarget.MOD).build());
+        store.rangeStream(
+            ALL.toBuilder().setSortTarget(RangeRequest.SortTarget.MOD).build(), ReplyReader.LOCAL);
     var piece = stream.next();
 
     stream.close();

@@ -1,5 +1,7 @@
 package io.metastore.core;
 
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.api.storage.StorageOptions;
@@ -33,7 +35,13 @@ public final class Engines {
   /** Returns a sender of snapshots of a store, without threads until one is requested. */
   public static SnapshotSender snapshots(Supplier<PublishedView> views) {
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-    return new SnapshotSender("test", views, () -> 1, temporary, NodeMetrics.NONE);
+    return new SnapshotSender(
+        "test",
+        views,
+        () -> 1,
+        temporary,
+        MemoryBudget.ofHeap().pool(MemoryShare.SNAPSHOT_SORT),
+        NodeMetrics.NONE);
   }
 
   /** Opens the memory engine in a directory, which is created if it is missing. */

@@ -72,7 +72,7 @@ final class ListPathTest {
   ListPathTest(@TempDir Path directory) throws IOException {
     this.directory = directory;
     rig = new StoreRig(Files.createDirectory(directory.resolve("store")));
-    replies = new LargeReplies(Runnable::run, limits(0, 1, 64 * MIB));
+    replies = new LargeReplies(Runnable::run, Runnable::run, limits(0, 1, 64 * MIB));
     store = rig.withLargeRequests(replies, 64 * MIB);
   }
 
@@ -86,7 +86,8 @@ final class ListPathTest {
   }
 
   private void limit(long recordBytes, int places, int replyBytes) {
-    replies = new LargeReplies(Runnable::run, limits(recordBytes, places, replyBytes));
+    replies =
+        new LargeReplies(Runnable::run, Runnable::run, limits(recordBytes, places, replyBytes));
     store = rig.withLargeRequests(replies, replyBytes);
   }
 
@@ -327,7 +328,8 @@ final class ListPathTest {
   void aStreamWithoutRoomReadsNothingAndGoesOnLater() {
     put("a", 1);
     for (SortTarget target : List.of(SortTarget.KEY, SortTarget.MOD)) {
-      KeyStream stream = store.rangeStream(ALL.toBuilder().setSortTarget(target).build());
+      KeyStream stream =
+          store.rangeStream(ALL.toBuilder().setSortTarget(target).build(), ReplyReader.LOCAL);
       assertFalse(done(stream.next(() -> false)).hasRangeResponse());
       assertEquals(1, done(stream.next(() -> true)).getRangeResponse().getKvsCount());
     }
@@ -508,7 +510,7 @@ final class ListPathTest {
     put(key(0), 1);
     put(key(0), VALUE_BYTES + 1);
     RangeRequest sorted = ALL.toBuilder().setSortTarget(target).build();
-    KeyStream stream = store.rangeStream(sorted);
+    KeyStream stream = store.rangeStream(sorted, ReplyReader.LOCAL);
     RangeResponse.Builder merged = RangeResponse.newBuilder();
     while (!merged.hasHeader()) {
       RangeResponse piece = done(stream.next()).getRangeResponse();
@@ -518,7 +520,7 @@ final class ListPathTest {
     assertEquals(bytes(key(0)), merged.getKvs(KEYS - 1).getKey());
     assertTrue(done(store.range(sorted, TIMEOUT)).equals(merged.build()));
 
-    KeyStream abandoned = store.rangeStream(sorted);
+    KeyStream abandoned = store.rangeStream(sorted, ReplyReader.LOCAL);
     done(abandoned.next());
     abandoned.close();
   }

@@ -108,7 +108,8 @@ final class PermissionBehaviourTest {
     assertEquals(DONE, rig.putting("alice", "c"));
     MemoryPool none = MemoryPool.of(0);
     LargeReplies tiny =
-        new LargeReplies(Runnable::run, new LargeReplies.Limits(none, none, none, none, 0, 1));
+        new LargeReplies(
+            Runnable::run, Runnable::run, new LargeReplies.Limits(none, none, none, none, 0, 1));
     MetadataStore store = rig.rig.withLargeRequests(tiny, 1).as(Identity.of("alice"));
     DeleteRangeRequest.Builder delete =
         DeleteRangeRequest.newBuilder().setKey(bytes("b")).setPrevKv(true);

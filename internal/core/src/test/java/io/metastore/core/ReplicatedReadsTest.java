@@ -22,6 +22,7 @@ import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.mvcc.OperationCounts;
+import io.metastore.core.reply.ReplyReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -98,17 +99,22 @@ final class ReplicatedReadsTest {
     rig.put("a");
     RangeRequest.Builder byVersion =
         everything().setSerializable(true).setSortTarget(RangeRequest.SortTarget.VERSION);
-    CompletableFuture<RangeStreamResponse> chunk = store.rangeStream(byVersion.build()).next();
+    CompletableFuture<RangeStreamResponse> chunk =
+        store.rangeStream(byVersion.build(), ReplyReader.LOCAL).next();
     rig.scan();
     assertEquals(1, chunk.get().getRangeResponse().getCount());
     ErrorCode order =
         refusal(
             store
-                .rangeStream(byVersion.setSortOrder(RangeRequest.SortOrder.ASCEND).build())
+                .rangeStream(
+                    byVersion.setSortOrder(RangeRequest.SortOrder.ASCEND).build(),
+                    ReplyReader.LOCAL)
                 .next());
     assertEquals("RangeStream does not support custom sort orders", order.text());
     assertEquals(ErrorCode.Status.UNIMPLEMENTED, order.status());
-    ErrorCode filter = refusal(store.rangeStream(everything().setMaxModRevision(1).build()).next());
+    ErrorCode filter =
+        refusal(
+            store.rangeStream(everything().setMaxModRevision(1).build(), ReplyReader.LOCAL).next());
     assertEquals("RangeStream does not support revision filters", filter.text());
     assertEquals(ErrorCode.Status.UNIMPLEMENTED, filter.status());
   }

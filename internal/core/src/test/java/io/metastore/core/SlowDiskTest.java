@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.apply.ApplyListeners;
 import io.metastore.core.apply.Commit;
@@ -83,7 +84,12 @@ final class SlowDiskTest {
           EntryCodec.encode(new EntryCodec.Header(2, ++index), List.of(proposal.build()));
       drain.add(new Commit(index, 4, List.of(ByteBuffer.wrap(entry))));
     }
-    StateMachine.of(rig.engine, rig.published, LocalProposals.NONE, ApplyListeners.NONE)
+    StateMachine.of(
+            rig.engine,
+            rig.published,
+            LocalProposals.NONE,
+            ApplyListeners.NONE,
+            MemoryBudget.ofHeap())
         .apply(drain);
   }
 

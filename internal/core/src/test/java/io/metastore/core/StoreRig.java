@@ -71,7 +71,11 @@ final class StoreRig implements AutoCloseable {
     }
 
     Consensus ports() {
-      return new Consensus(this::propose, this::readBarrier, this::status, InstantSource.system());
+      return new Consensus(
+          (proposal, timeout, ticket) -> propose(proposal, timeout),
+          timeout -> readBarrier(),
+          this::status,
+          InstantSource.system());
     }
 
     CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
@@ -128,14 +132,15 @@ final class StoreRig implements AutoCloseable {
     disk = new SlowDisk(Engines.open(directory));
     engine = new CountingEngine(disk);
     published = PublishedStore.open(engine, disk.readers());
-    machine = StateMachine.of(engine, published, consensus, ApplyListeners.NONE);
-    memory = MemoryGuard.unlimited(published::acquire);
+    machine =
+        StateMachine.of(engine, published, consensus, ApplyListeners.NONE, MemoryBudget.ofHeap());
+    memory = new MemoryGuard(Long.MAX_VALUE, null, published::acquire, () -> 0);
     store = over(scans::add);
   }
 
   /** Continues with a state machine that has listeners. */
   void listen(ApplyListeners listeners) {
-    machine = StateMachine.of(engine, published, consensus, listeners);
+    machine = StateMachine.of(engine, published, consensus, listeners, MemoryBudget.ofHeap());
   }
 
   /** Returns the façade with an executor for its scans. */
@@ -155,7 +160,8 @@ final class StoreRig implements AutoCloseable {
             Runnable::run,
             Quota.UNLIMITED,
             new ReplicatedStore.Settings(2, 1 << 20, 128, "3.6.5", replyBytesMax, 0)),
-        replies);
+        replies,
+        () -> false);
   }
 
   /** Returns the façade of a member that limits the length of keys. */
@@ -164,7 +170,10 @@ final class StoreRig implements AutoCloseable {
         parts(
             Runnable::run,
             Quota.UNLIMITED,
-            new ReplicatedStore.Settings(2, 1 << 20, 128, "3.6.5", 1 << 20, bytes)));
+            new ReplicatedStore.Settings(2, 1 << 20, 128, "3.6.5", 1 << 20, bytes)),
+        new LargeReplies(
+            Runnable::run, Runnable::run, LargeReplies.Limits.of(MemoryBudget.ofHeap())),
+        () -> false);
   }
 
   private ReplicatedStore over(Executor executor, long quotaBytes) {
@@ -178,7 +187,9 @@ final class StoreRig implements AutoCloseable {
                 128,
                 "3.6.5",
                 MemoryBudget.ofHeap().bytes(MemoryShare.REPLY),
-                0)));
+                0)),
+        new LargeReplies(Runnable::run, executor, LargeReplies.Limits.of(MemoryBudget.ofHeap())),
+        () -> false);
   }
 
   private ReplicatedStore.Parts parts(
@@ -191,7 +202,8 @@ final class StoreRig implements AutoCloseable {
         executor,
         new ReplicatedStore.Maintenance(
             () -> sizes,
-            new Compactor(published::acquire, System::nanoTime),
+            new Compactor(
+                published::acquire, System::nanoTime, anyState -> true, () -> Long.MAX_VALUE),
             new Quota(
                 quotaBytes, () -> 500, System::nanoTime, (cost, quota) -> false, this::reclaim),
             memory,
@@ -209,7 +221,8 @@ final class StoreRig implements AutoCloseable {
     return WatchHub.open(
         published,
         revision -> ResponseHeader.getDefaultInstance(),
-        WatchHubOptions.of(Duration.ofMinutes(10), REQUEST_BYTES_MAX));
+        WatchHubOptions.of(Duration.ofMinutes(10), REQUEST_BYTES_MAX),
+        MemoryBudget.ofHeap());
   }
 
   /** Returns a renewer for tests without leases. */

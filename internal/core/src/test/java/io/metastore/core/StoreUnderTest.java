@@ -21,6 +21,7 @@ import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.ReplyRoom;
 import io.metastore.core.mvcc.range.RangeReader;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -144,7 +145,7 @@ public final class StoreUnderTest implements AutoCloseable {
 
   public RangeResponse range(RangeRequest request) {
     try (PublishedView view = view()) {
-      return RangeReader.range(view, request).build();
+      return RangeReader.range(view, request, new ReplyRoom(Long.MAX_VALUE)).build();
     }
   }
 

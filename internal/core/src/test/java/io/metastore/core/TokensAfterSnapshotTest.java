@@ -3,6 +3,7 @@ package io.metastore.core;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.memory.MemoryBudget;
 import io.metastore.core.apply.ApplyListeners;
 import io.metastore.core.apply.PublishedStore;
 import io.metastore.core.apply.StateMachine;
@@ -54,7 +55,8 @@ final class TokensAfterSnapshotTest {
     StateMachine own = rig.rig.machine;
     try (PublishedStore other = PublishedStore.open(rig.rig.engine)) {
       rig.rig.machine =
-          StateMachine.of(rig.rig.engine, other, rig.rig.consensus, ApplyListeners.NONE);
+          StateMachine.of(
+              rig.rig.engine, other, rig.rig.consensus, ApplyListeners.NONE, MemoryBudget.ofHeap());
       changes.run();
     }
     rig.rig.machine = own;

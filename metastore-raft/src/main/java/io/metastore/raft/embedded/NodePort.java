@@ -13,6 +13,7 @@ import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeStreamResponse;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
+import io.metastore.core.reply.ReplyReader;
 import io.metastore.core.txn.Txns;
 import io.metastore.protocol.Call;
 import io.metastore.protocol.typed.AdminPort;
@@ -178,7 +179,7 @@ final class NodePort implements StorePort {
       }
 
       private CompletableFuture<RangeStreamResponse> first(MetadataStore store) {
-        KeyStream keys = store.rangeStream(request);
+        KeyStream keys = store.rangeStream(request, ReplyReader.LOCAL);
         begun = keys;
         return keys.next();
       }

@@ -39,10 +39,6 @@ import java.util.TreeMap;
  * @param unanimous true if founding takes all founders instead of a majority
  */
 record AdmissionRules(long self, Set<Long> founders, boolean unanimous) {
-  AdmissionRules(long self, Set<Long> founders) {
-    this(self, founders, false);
-  }
-
   /**
    * Terms of an admission.
    *

@@ -16,11 +16,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Failure that ends a member, described for its operator and for its clients.
  *
- * @param cause the failure
  * @param description one line for the operator, with the file if there is one
  * @param disk file system of the data directory; empty if the failure is not one of the storage
  */
-public record EndReason(Throwable cause, String description, Optional<Disk> disk) {
+public record EndReason(String description, Optional<Disk> disk) {
   private static final Logger LOG = LoggerFactory.getLogger(EndReason.class);
 
   /**
@@ -41,16 +40,15 @@ public record EndReason(Throwable cause, String description, Optional<Disk> disk
   /** Describes a failure of the member in a directory. */
   public static EndReason of(Throwable cause, Path dataDirectory) {
     if (cause instanceof StartException || cause instanceof MisplacedException) {
-      return new EndReason(cause, String.valueOf(cause.getMessage()), Optional.empty());
+      return new EndReason(String.valueOf(cause.getMessage()), Optional.empty());
     }
     if (!(cause instanceof StorageException || cause instanceof IOException)) {
-      return new EndReason(cause, cause.toString(), Optional.empty());
+      return new EndReason(cause.toString(), Optional.empty());
     }
     String message = String.valueOf(cause.getMessage());
     String rootCause = FileErrors.describeRootCause(cause);
     boolean complete = cause.getCause() == null || message.contains(rootCause);
-    return new EndReason(
-        cause, complete ? message : message + ": " + rootCause, disk(dataDirectory));
+    return new EndReason(complete ? message : message + ": " + rootCause, disk(dataDirectory));
   }
 
   private static Optional<Disk> disk(Path directory) {

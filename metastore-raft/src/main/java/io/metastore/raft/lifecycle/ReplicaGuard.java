@@ -12,20 +12,10 @@ import java.util.concurrent.CompletableFuture;
 public record ReplicaGuard(Readiness readiness, Consensus.Log log, Consensus.Barrier barrier)
     implements Consensus.Log, Consensus.Barrier {
   @Override
-  public CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
-    return propose(proposal, timeout, Ticket.MEMBER);
-  }
-
-  @Override
   public CompletableFuture<Reply> propose(Proposal proposal, Duration timeout, Ticket ticket) {
     return readiness.state().isCutOff()
         ? Readiness.refused(ErrorCode.NO_LEADER)
         : log.propose(proposal, timeout, ticket);
-  }
-
-  @Override
-  public CompletableFuture<Void> await() {
-    return await(timeout());
   }
 
   @Override

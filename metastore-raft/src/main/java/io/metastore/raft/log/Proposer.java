@@ -115,11 +115,6 @@ public final class Proposer implements Consensus.Log {
   }
 
   @Override
-  public CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
-    return propose(proposal, timeout, Ticket.MEMBER);
-  }
-
-  @Override
   public CompletableFuture<Reply> propose(Proposal proposal, Duration timeout, Ticket ticket) {
     PendingProposal pending = PendingProposal.of(proposal, timeout, ticket, System.nanoTime());
     Flow flow = proposal.hasLeaseCheckpoint() ? CHECKPOINTS : ticket.flow();

@@ -117,11 +117,6 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<Void> await() {
-    return await(timeout);
-  }
-
-  @Override
   public CompletableFuture<Void> await(Duration limit) {
     long timeoutNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(limit));
     Caller caller = new Caller(new CompletableFuture<>(), System.nanoTime(), timeoutNanos);

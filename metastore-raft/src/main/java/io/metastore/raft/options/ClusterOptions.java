@@ -35,17 +35,6 @@ public record ClusterOptions(
     return new ClusterOptions(initialCluster, token, ClusterEntry.FOUND, false, true, true, 1);
   }
 
-  /** Returns the same options for the last member of a cluster, which founds a new one. */
-  public ClusterOptions forcingNew() {
-    return new ClusterOptions(
-        initialCluster, token, entry, true, preVote, strictReconfiguration, learnersMax);
-  }
-
-  /** Returns the options of a member that joins a running cluster. */
-  public static ClusterOptions ofRunning(Map<String, List<URI>> members, String token) {
-    return ofNew(members, token).withEntry(ClusterEntry.ADDED);
-  }
-
   /** Returns true if the node never founds a cluster. */
   public boolean joining() {
     return !entry.may(ClusterEntry.Right.FOUND);

@@ -24,9 +24,4 @@ public record DivergenceOptions(
   /** The defaults. */
   public static final DivergenceOptions DEFAULT =
       new DivergenceOptions(INTERVAL, true, Duration.ofDays(1), false, false);
-
-  /** Returns the same options with another interval. */
-  public DivergenceOptions every(Duration other) {
-    return new DivergenceOptions(other, rebuild, wholeInterval, afterCompaction, atStart);
-  }
 }

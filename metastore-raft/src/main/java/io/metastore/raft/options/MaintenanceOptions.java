@@ -1,6 +1,5 @@
 package io.metastore.raft.options;
 
-import io.metastore.core.quota.Quota;
 import java.time.Duration;
 
 /**
@@ -30,17 +29,5 @@ public record MaintenanceOptions(
                   + " %s, %d revisions")
               .formatted(compactionPeriod, compactionRevisions));
     }
-  }
-
-  /** Returns the same options with another search for wrong stores. */
-  public MaintenanceOptions with(DivergenceOptions other) {
-    return new MaintenanceOptions(
-        compactionPeriod, compactionRevisions, quotaBytes, disarmNoSpace, other);
-  }
-
-  /** Returns options without automatic compaction and without a quota. */
-  public static MaintenanceOptions none() {
-    return new MaintenanceOptions(
-        Duration.ZERO, 0, Quota.UNLIMITED, false, DivergenceOptions.DEFAULT);
   }
 }

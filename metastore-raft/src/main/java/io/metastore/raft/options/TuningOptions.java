@@ -52,35 +52,6 @@ public record TuningOptions(
       int keyBytesMax,
       Duration requestTimeout) {}
 
-  /** Returns the same options with other limits for the keys of puts and the time of requests. */
-  public TuningOptions withLimits(int keyBytesMax, Duration requestTimeout) {
-    return new TuningOptions(
-        heartbeatInterval,
-        electionTimeout,
-        watchProgressInterval,
-        leaseCheckpoints,
-        tokenTtl,
-        new Limits(
-            limits.proposalQueueMax(),
-            limits.requestBytesMax(),
-            limits.txnOpsMax(),
-            keyBytesMax,
-            requestTimeout),
-        memoryBytes);
-  }
-
-  /** Returns the same options with another heartbeat interval and election timeout. */
-  public TuningOptions withElections(Duration heartbeat, Duration election) {
-    return new TuningOptions(
-        heartbeat,
-        election,
-        watchProgressInterval,
-        leaseCheckpoints,
-        tokenTtl,
-        limits,
-        memoryBytes);
-  }
-
   /**
    * Returns the time for which a call may wait for the cluster, unless the call names a time. The
    * default is the {@link #peerTimeout}.

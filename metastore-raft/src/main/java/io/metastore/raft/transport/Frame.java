@@ -74,10 +74,6 @@ public final class Frame {
     return RequestKind.of(kind);
   }
 
-  byte kind() {
-    return kind;
-  }
-
   /** Returns the number of the request, which its answer repeats. */
   public long call() {
     return call;

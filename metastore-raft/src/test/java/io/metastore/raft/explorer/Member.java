@@ -2,8 +2,10 @@ package io.metastore.raft.explorer;
 
 import io.metastore.api.AutoCluster;
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.quota.Quota;
 import io.metastore.raft.HookedProvider;
 import io.metastore.raft.Node;
+import io.metastore.raft.OptionVariants;
 import io.metastore.raft.TestPassword;
 import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.DivergenceOptions;
@@ -16,7 +18,6 @@ import io.metastore.raft.options.PeerAccess;
 import io.metastore.raft.options.RaftLogOptions;
 import io.metastore.raft.options.RemovedException;
 import io.metastore.raft.options.StartException;
-import io.metastore.raft.options.TuningOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -122,13 +123,15 @@ final class Member {
             RaftLogOptions.DEFAULT),
         new EngineOptions(new HookedProvider("memory", Probes::committing, () -> {}), Map.of()),
         cluster.get().orElseThrow(),
-        TuningOptions.DEFAULTS.withElections(
-            stage.scaled(Plan.HEARTBEAT), stage.scaled(Plan.ELECTION)),
+        OptionVariants.elections(stage.scaled(Plan.HEARTBEAT), stage.scaled(Plan.ELECTION)),
         // A store that goes wrong by itself must end its member, and not be hidden by a rebuild.
-        MaintenanceOptions.none()
-            .with(
-                new DivergenceOptions(
-                    stage.scaled(COMPARISON), Files.exists(mark()), Duration.ZERO, false, false)),
+        new MaintenanceOptions(
+            Duration.ZERO,
+            0,
+            Quota.UNLIMITED,
+            false,
+            new DivergenceOptions(
+                stage.scaled(COMPARISON), Files.exists(mark()), Duration.ZERO, false, false)),
         "3.6.0",
         NodeMetrics.NONE);
   }

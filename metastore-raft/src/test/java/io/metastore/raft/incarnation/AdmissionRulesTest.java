@@ -48,7 +48,8 @@ class AdmissionRulesTest {
       int voters, Map<Long, Introduction.Builder> answers) {
     Map<Long, Introduction> built = new HashMap<>();
     answers.forEach((member, answer) -> built.put(member, answer.build()));
-    return new AdmissionRules(1, Set.copyOf(ids(voters))).decide(blank(1, voters).build(), built);
+    return new AdmissionRules(1, Set.copyOf(ids(voters)), false)
+        .decide(blank(1, voters).build(), built);
   }
 
   /** A letter for each other member: blank, follows, leads, leads an older term, or is silent. */
@@ -215,7 +216,7 @@ class AdmissionRulesTest {
 
   @Test
   void aMajorityOfCopiesIsToldWhichMemberHasTheLatestData() {
-    AdmissionRules rules = new AdmissionRules(1, Set.copyOf(ids(3)));
+    AdmissionRules rules = new AdmissionRules(1, Set.copyOf(ids(3)), false);
     Introduction own = used(1, 3, 6, 70).clearState().build();
     Introduction copy = used(2, 3, 7, 90).clearState().build();
     Introduction intact = used(3, 3, 7, 80).build();

@@ -8,10 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.message.Member;
 import io.metastore.raft.Nodes;
+import io.metastore.raft.OptionVariants;
 import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.options.ClusterEntry;
 import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.EngineOptions;
-import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
@@ -51,7 +52,7 @@ final class MemberIdentityTest {
         new EngineOptions(Nodes.provider("memory"), Map.of()),
         cluster,
         TuningOptions.DEFAULTS,
-        MaintenanceOptions.none(),
+        OptionVariants.NO_MAINTENANCE,
         "3.6.0",
         NodeMetrics.NONE);
   }
@@ -71,7 +72,11 @@ final class MemberIdentityTest {
   void memberThatJoinsIsFoundByMeaning(URI listed, URI advertised, long id) throws Exception {
     Map<String, List<URI>> cluster =
         Map.of("first", List.of(URI.create("http://127.0.0.1:1")), "new", List.of(listed));
-    NodeOptions options = options("new", advertised, ClusterOptions.ofRunning(cluster, "token"));
+    NodeOptions options =
+        options(
+            "new",
+            advertised,
+            ClusterOptions.ofNew(cluster, "token").withEntry(ClusterEntry.ADDED));
     MemberIdentity.Probe<RunningCluster> probe =
         (address, timeout) -> new RunningCluster(7, MEMBERS, false);
     if (id == 0) {

@@ -39,10 +39,10 @@ final class EndReasonTest {
   @Test
   void diskWithoutRoomIsFullWhateverTheSystemCallsIt() {
     EndReason.Disk disk = new EndReason.Disk("/data (/dev/sdb1)", 0, 1L << 30);
-    IOException localized = new IOException("Auf dem Gerät ist kein Speicherplatz mehr verfügbar");
     assertEquals(
         "its disk is full",
-        new EndReason(localized, "the log failed", Optional.of(disk)).forClients());
+        new EndReason("Auf dem Gerät ist kein Speicherplatz mehr verfügbar", Optional.of(disk))
+            .forClients());
   }
 
   @Test

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.raft.Nodes;
+import io.metastore.raft.OptionVariants;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.join.MemberIdentity;
 import io.metastore.testkit.network.FreePorts;
@@ -52,7 +53,7 @@ final class NodeOptionsCheckTest {
             Duration.ofMinutes(5),
             new TuningOptions.Limits(queueMax, requestBytesMax, 128, 0, Duration.ZERO),
             memoryBytes),
-        MaintenanceOptions.none(),
+        OptionVariants.NO_MAINTENANCE,
         "3.6.0",
         NodeMetrics.NONE);
   }

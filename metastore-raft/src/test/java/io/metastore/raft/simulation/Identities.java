@@ -4,14 +4,13 @@ import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.api.storage.StorageOptions;
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.raft.OptionVariants;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.EngineOptions;
-import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.NodeOptions;
-import io.metastore.raft.options.TuningOptions;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -86,8 +85,8 @@ final class Identities {
         MemberOptions.of("m" + number, Path.of("."), new InetSocketAddress(0), urls, urls),
         new EngineOptions(new NoFiles(), Map.of()),
         ClusterOptions.ofNew(all, TOKEN),
-        TuningOptions.DEFAULTS.withElections(election.dividedBy(10), election),
-        MaintenanceOptions.none(),
+        OptionVariants.elections(election.dividedBy(10), election),
+        OptionVariants.NO_MAINTENANCE,
         "3.6.0",
         NodeMetrics.NONE);
   }

@@ -15,6 +15,7 @@ import io.metastore.core.lease.LeasePeers;
 import io.metastore.core.lease.LeaseRenewer;
 import io.metastore.core.quota.MemoryGuard;
 import io.metastore.core.quota.Quota;
+import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.watch.WatchHub;
@@ -64,6 +65,7 @@ final class Member {
           },
           () -> 1,
           Path.of("."),
+          MemoryBudget.ofHeap().pool(MemoryShare.SNAPSHOT_SORT),
           NodeMetrics.NONE);
 
   private static final LocalPeer OWN_END = LocalPeer.unsecured(new Greeting(1, 1));
@@ -127,7 +129,8 @@ final class Member {
         WatchHub.open(
             views,
             revision -> consensus.status().header(revision),
-            WatchHubOptions.of(Duration.ofMinutes(10), 1 << 20));
+            WatchHubOptions.of(Duration.ofMinutes(10), 1 << 20),
+            MemoryBudget.ofHeap());
     // It never connects, because its calls go to Hooks.ask.
     PeerLink link = new PeerLink("simulation", OWN_END, timer, TIMEOUT);
     PeerClient peers = new PeerClient(() -> link, this::address);
@@ -153,7 +156,8 @@ final class Member {
                   expirer[0].applied(changes);
                 },
                 changes -> {},
-                membership::changed));
+                membership::changed),
+            MemoryBudget.ofHeap());
     Flusher flusher = new Flusher(disk, views);
     applyLoop = new ApplyLoop(stateMachine, flusher, NodeMetrics.NONE);
     service =
@@ -219,9 +223,10 @@ final class Member {
                 () -> {
                   throw new UnsupportedOperationException("sizes are not simulated");
                 },
-                new Compactor(views::acquire, Hooks::nanoTime),
+                new Compactor(
+                    views::acquire, Hooks::nanoTime, anyState -> true, () -> Long.MAX_VALUE),
                 new Quota(Quota.UNLIMITED, () -> 0, Hooks::nanoTime),
-                MemoryGuard.unlimited(views::acquire),
+                new MemoryGuard(Long.MAX_VALUE, null, views::acquire, () -> 0),
                 SNAPSHOTS),
             new ReplicatedStore.Settings(
                 TTL_SECONDS,
@@ -229,7 +234,12 @@ final class Member {
                 128,
                 "3.6.0",
                 MemoryBudget.ofHeap().bytes(MemoryShare.REPLY),
-                0)));
+                0)),
+        new LargeReplies(
+            Runnable::run,
+            scan -> Scheduler.current().fork(machine, "scan", scan),
+            LargeReplies.Limits.of(MemoryBudget.ofHeap())),
+        () -> false);
   }
 
   /** Runs for election after its removal, and is rejected by the others. */

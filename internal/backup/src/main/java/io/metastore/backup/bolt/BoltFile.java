@@ -7,8 +7,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -58,15 +56,10 @@ public final class BoltFile implements Closeable {
   }
 
   /**
-   * Opens a file.
+   * Takes over an open file, and closes it also on a failure. Messages have its name.
    *
    * @param bytes size of the part that belongs to bbolt: a hash may follow
    */
-  public static BoltFile open(Path path, long bytes) throws IOException {
-    return open(FileChannel.open(path, StandardOpenOption.READ), path.toString(), bytes);
-  }
-
-  /** Takes over an open file, and closes it also on a failure. Messages have its name. */
   public static BoltFile open(FileChannel channel, String name, long bytes) throws IOException {
     try {
       BoltFile file = new BoltFile(channel, name, BoltMeta.read(channel, name, bytes));

@@ -64,17 +64,13 @@ public final class EtcdFileBuilder implements BackupSink, Closeable {
    * @param temporary folder for temporary files, which exists
    */
   public EtcdFileBuilder(BackupHeader header, Path temporary) throws IOException {
-    this(header, temporary, MemoryBudget.ofHeap().bytes(MemoryShare.SNAPSHOT_SORT));
-  }
-
-  /** Starts a file with another limit for the entries in memory. */
-  public EtcdFileBuilder(BackupHeader header, Path temporary, long memoryMax) throws IOException {
-    this(header, temporary, memoryMax, null);
+    this(header, temporary, MemoryBudget.ofHeap().bytes(MemoryShare.SNAPSHOT_SORT), null);
   }
 
   /**
    * Starts a file that needs no copy of the values.
    *
+   * @param memoryMax limit for the entries in memory
    * @param versions used until the file is read to its end; null to copy all values
    */
   public EtcdFileBuilder(

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.testkit.storage.Seed;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,7 +67,7 @@ final class BoltFileTest {
       }
     }
     assertEquals(size, Files.size(path));
-    try (BoltFile file = BoltFile.open(path, size)) {
+    try (BoltFile file = BoltFile.open(FileChannel.open(path), path.toString(), size)) {
       TreeMap<String, TreeMap<String, String>> found = new TreeMap<>();
       for (String bucket : file.buckets()) {
         TreeMap<String, String> entries = new TreeMap<>();

@@ -132,7 +132,7 @@ final class EtcdFileTest {
   private void write(BackupHeader header) throws IOException {
     List<BackupVersion> shuffled = new ArrayList<>(versions());
     Collections.shuffle(shuffled, new Random(Seed.of("EtcdFileTest")));
-    try (EtcdFileBuilder builder = new EtcdFileBuilder(header, folder, 10_000)) {
+    try (EtcdFileBuilder builder = new EtcdFileBuilder(header, folder, 10_000, null)) {
       for (BackupLease lease : leases()) {
         builder.lease(lease);
       }

@@ -97,12 +97,6 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
         engine, store, local, listeners, SpillLimit.DEFAULT, Long.MAX_VALUE, memory);
   }
 
-  /** Creates the state machine of a member that has the JVM to itself. */
-  public static StateMachine of(
-      StorageEngine engine, PublishedStore store, LocalProposals local, ApplyListeners listeners) {
-    return of(engine, store, local, listeners, MemoryBudget.ofHeap());
-  }
-
   /**
    * Opens a state machine without listeners that continues from the engine's contents. The caller
    * keeps ownership of the engine.

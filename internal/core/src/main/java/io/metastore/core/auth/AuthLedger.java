@@ -10,7 +10,6 @@ import io.metastore.core.mvcc.MvccWriter;
 import io.metastore.core.mvcc.OverlayView;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Users and roles during one drain. Each command sees the changes of the earlier ones. Belongs to
@@ -19,20 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class AuthLedger {
   private final OverlayView view;
   private final List<TokenChange> tokenChanges = new ArrayList<>(0);
-  private final @Nullable ForeignKeys foreignKeys;
+  private final ForeignKeys foreignKeys;
   private AuthState state;
-
-  /**
-   * Starts a drain.
-   *
-   * @param state the published state
-   * @param view receives the changes
-   */
-  public AuthLedger(AuthState state, OverlayView view) {
-    this.state = state;
-    this.view = view;
-    this.foreignKeys = null;
-  }
 
   /**
    * Starts a drain that continues with what earlier drains have found out about leases.
@@ -119,9 +106,7 @@ public final class AuthLedger {
 
   private void save(boolean enabled, long revision) {
     state = state.switched(enabled, revision);
-    if (foreignKeys != null) {
-      foreignKeys.clear(); // its answers would keep the former permissions in memory
-    }
+    foreignKeys.clear(); // its answers would keep the former permissions in memory
     view.put(
         Keyspace.AUTH,
         AuthTable.SWITCH_KEY,

@@ -1,6 +1,5 @@
 package io.metastore.core.auth;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
@@ -12,6 +11,7 @@ import io.metastore.core.message.AuthSwitch;
 import io.metastore.core.message.Role;
 import io.metastore.core.message.User;
 import io.metastore.core.mvcc.OverlayView;
+import io.metastore.core.mvcc.StoredMessages;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SortedMap;
@@ -90,10 +90,6 @@ public final class AuthTable {
   }
 
   private static <T> T decode(Parser<T> parser, byte[] encoded) {
-    try {
-      return parser.parseFrom(encoded);
-    } catch (InvalidProtocolBufferException e) {
-      throw new StorageException("a record of users and roles is damaged", e);
-    }
+    return StoredMessages.decode(parser, encoded, "a record of users and roles");
   }
 }

@@ -29,7 +29,7 @@ public final class CompactionHashes {
   public void add(PublishedView view) {
     long mark = view.compactedRevision();
     if (mark > 0 && !view.state().isPartial() && storeBytes.getAsLong() < STORE_BYTES_MAX) {
-      hashes.computeIfAbsent(mark, at -> StoreHash.kv(view, at).build());
+      hashes.computeIfAbsent(mark, at -> StoreHash.kv(view, at, () -> false).build());
       if (hashes.size() > HASHES_MAX) {
         hashes.pollFirstEntry();
       }

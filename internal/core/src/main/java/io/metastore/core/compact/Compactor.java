@@ -94,18 +94,10 @@ public final class Compactor {
   private boolean ended;
 
   /**
-   * Creates a compactor. {@link #start} starts it.
+   * Creates a compactor that waits for another reader of LOG. {@link #start} starts it.
    *
    * @param views returns the newest published view, which the compactor closes
    * @param nanoTime a monotonic clock
-   */
-  public Compactor(Supplier<PublishedView> views, LongSupplier nanoTime) {
-    this(views, nanoTime, state -> true, () -> Long.MAX_VALUE);
-  }
-
-  /**
-   * Creates a compactor that waits for another reader of LOG.
-   *
    * @param allowed returns false while the reader needs entries below a view's compaction mark
    * @param storeBytes returns the size of the store
    */

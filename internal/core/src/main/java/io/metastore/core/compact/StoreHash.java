@@ -42,14 +42,10 @@ public final class StoreHash {
    *
    * @param state held by the caller during the call
    * @param revision the newest revision to include; 0 or less for the state's newest
+   * @param stopping the call fails with {@code STOPPED} as soon as this returns true
    * @return the response, whose header has only the revision
    * @throws MetastoreException if the revision is compacted or does not exist yet
    */
-  public static HashKVResponse.Builder kv(ReadState state, long revision) {
-    return kv(state, revision, () -> false);
-  }
-
-  /** The same, but fails with {@code STOPPED} as soon as {@code stopping} returns true. */
   public static HashKVResponse.Builder kv(
       ReadState state, long revision, BooleanSupplier stopping) {
     long newest = revision <= 0 ? state.revisionToRead() : revision;
@@ -72,13 +68,9 @@ public final class StoreHash {
    * Hashes all replicated state.
    *
    * @param view held by the caller during the call
+   * @param stopping the call fails with {@code STOPPED} as soon as this returns true
    * @return the response, whose header has only the revision
    */
-  public static HashResponse.Builder all(PublishedView view) {
-    return all(view, () -> false);
-  }
-
-  /** The same, but fails with {@code STOPPED} as soon as {@code stopping} returns true. */
   public static HashResponse.Builder all(PublishedView view, BooleanSupplier stopping) {
     StoreState state = view.state();
     StoreHash hash = new StoreHash(stopping);

@@ -30,12 +30,12 @@ public record Consensus(
      *     NO_LEADER} if the command was certainly not applied, with {@code TIMEOUT} if that is
      *     unknown
      */
-    CompletableFuture<Reply> propose(Proposal proposal, Duration timeout);
+    default CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
+      return propose(proposal, timeout, Ticket.MEMBER);
+    }
 
     /** Appends a command of a caller. It may be dropped if that caller leaves while it waits. */
-    default CompletableFuture<Reply> propose(Proposal proposal, Duration timeout, Ticket ticket) {
-      return propose(proposal, timeout);
-    }
+    CompletableFuture<Reply> propose(Proposal proposal, Duration timeout, Ticket ticket);
   }
 
   /** Port for linearizable reads. */
@@ -46,20 +46,17 @@ public record Consensus(
      * @return completes when a linearizable read may begin, also after a change of leader; fails
      *     with {@code TIMEOUT} after the member's request timeout, and with {@code STOPPED}
      */
-    CompletableFuture<Void> await();
+    default CompletableFuture<Void> await() {
+      return await(timeout());
+    }
 
     /** Returns the timeout of {@link #await()}; etcd's default, unless a barrier overrides this. */
     default Duration timeout() {
       return Duration.ofSeconds(7);
     }
 
-    /**
-     * Waits in the same way, with the timeout of a request. A barrier that does not override this
-     * method keeps its own timeout.
-     */
-    default CompletableFuture<Void> await(Duration timeout) {
-      return await();
-    }
+    /** Waits in the same way, with the timeout of a request. */
+    CompletableFuture<Void> await(Duration timeout);
   }
 
   /** Returns this member's position in the consensus group. */

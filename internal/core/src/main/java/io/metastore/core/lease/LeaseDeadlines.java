@@ -225,16 +225,6 @@ final class LeaseDeadlines {
     }
   }
 
-  /** Returns the number of leases. */
-  int size() {
-    lock.lock();
-    try {
-      return leases.size();
-    } finally {
-      lock.unlock();
-    }
-  }
-
   /**
    * Returns leases that have expired, to be revoked. Each is returned once, unless {@link #retry}
    * adds it again.

@@ -25,12 +25,9 @@ import java.util.concurrent.CompletableFuture;
 public interface ClusterStore {
   /**
    * Returns the façade for one caller. Its changes of the members are refused unless the caller is
-   * an administrator at their place in the log. The default is for a store that checks no
-   * permissions.
+   * an administrator at their place in the log.
    */
-  default ClusterStore as(Identity caller) {
-    return this;
-  }
+  ClusterStore as(Identity caller);
 
   /** Adds a member that has not started yet. It gets its name when it starts. */
   CompletableFuture<MemberAddResponse> memberAdd(MemberAddRequest request, Duration timeout);

@@ -1,14 +1,13 @@
 package io.metastore.core.member;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.ScanDirection;
-import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.message.Member;
 import io.metastore.core.mvcc.OverlayView;
+import io.metastore.core.mvcc.StoredMessages;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,10 +93,6 @@ public final class MemberTable {
   }
 
   private static Member decode(byte[] encoded) {
-    try {
-      return Member.parseFrom(encoded);
-    } catch (InvalidProtocolBufferException e) {
-      throw new StorageException("the record of a member is damaged", e);
-    }
+    return StoredMessages.decode(Member.parser(), encoded, "the record of a member");
   }
 }

@@ -1,14 +1,13 @@
 package io.metastore.core.member;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import io.metastore.api.storage.Keyspace;
-import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.message.KeyHolder;
 import io.metastore.core.message.PeerKeyChange;
 import io.metastore.core.message.PeerKeyRecord;
 import io.metastore.core.mvcc.OverlayView;
+import io.metastore.core.mvcc.StoredMessages;
 import java.nio.ByteBuffer;
 
 /**
@@ -57,10 +56,6 @@ public final class PeerKeyTable {
   }
 
   private static <T> T decode(Parser<T> parser, byte[] row) {
-    try {
-      return parser.parseFrom(row);
-    } catch (InvalidProtocolBufferException e) {
-      throw new StorageException("a record of the peer key is damaged", e);
-    }
+    return StoredMessages.decode(parser, row, "a record of the peer key");
   }
 }

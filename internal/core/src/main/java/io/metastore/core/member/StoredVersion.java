@@ -1,13 +1,12 @@
 package io.metastore.core.member;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageEngine;
-import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.mvcc.OverlayView;
+import io.metastore.core.mvcc.StoredMessages;
 import io.metastore.core.version.ClusterVersion;
 
 /** The {@link ClusterVersion} of a store, in the MEMBER keyspace. Stateless. */
@@ -55,10 +54,7 @@ public final class StoredVersion {
   }
 
   private static VersionRecord decode(byte[] encoded) {
-    try {
-      return VersionRecord.parseFrom(encoded);
-    } catch (InvalidProtocolBufferException e) {
-      throw new StorageException("the record of the cluster version is damaged", e);
-    }
+    return StoredMessages.decode(
+        VersionRecord.parser(), encoded, "the record of the cluster version");
   }
 }

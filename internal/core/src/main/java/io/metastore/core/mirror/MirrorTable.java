@@ -1,9 +1,7 @@
 package io.metastore.core.mirror;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.metastore.api.storage.Keyspace;
-import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.message.MirrorPhase;
@@ -14,6 +12,7 @@ import io.metastore.core.mvcc.MvccWriter;
 import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.StoreState;
+import io.metastore.core.mvcc.StoredMessages;
 
 /** Stored state of a mirror: one record in META. */
 public final class MirrorTable {
@@ -27,11 +26,7 @@ public final class MirrorTable {
   }
 
   private static MirrorState decode(byte[] encoded) {
-    try {
-      return MirrorState.parseFrom(encoded);
-    } catch (InvalidProtocolBufferException e) {
-      throw new StorageException("the record of a mirror's state is damaged", e);
-    }
+    return StoredMessages.decode(MirrorState.parser(), encoded, "the record of a mirror's state");
   }
 
   /**

@@ -24,15 +24,6 @@ public final class ChangeLog implements AutoCloseable {
     this.entries = new LogCursor(state.view(), from, new Revision(state.revisionToRead() + 1, 0));
   }
 
-  /**
-   * Opens the history from a revision on.
-   *
-   * @param from first main revision, not below the compaction mark
-   */
-  public static ChangeLog open(ReadState state, long from) {
-    return open(state, new Revision(from, 0));
-  }
-
   /** Opens the history from a change on, which is not below the compaction mark. */
   public static ChangeLog open(ReadState state, Revision from) {
     return new ChangeLog(state, from);

@@ -1,9 +1,7 @@
 package io.metastore.core.mvcc;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageEngine;
-import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.message.Ancestor;
@@ -23,11 +21,10 @@ public final class StoredDescent {
 
   /** Returns the record, which is empty in a cluster that an earlier release has founded. */
   public static Descent of(StorageView view) {
-    try {
-      return Descent.parseFrom(view.get(Keyspace.META, KEY).orElse(new byte[0]));
-    } catch (InvalidProtocolBufferException e) {
-      throw new StorageException("the record of the cluster's descent is damaged", e);
-    }
+    return StoredMessages.decode(
+        Descent.parser(),
+        view.get(Keyspace.META, KEY).orElse(new byte[0]),
+        "the record of the cluster's descent");
   }
 
   /** Replaces the record. */

@@ -79,11 +79,6 @@ public final class MemoryGuard {
     longKeys = new EstimatedTally(heapBytes / HEAP_PER_LONG_KEYS, nanoTime);
   }
 
-  /** Returns a guard that refuses nothing, and needs no task. */
-  public static MemoryGuard unlimited(Supplier<PublishedView> views) {
-    return new MemoryGuard(Long.MAX_VALUE, null, views, () -> 0);
-  }
-
   /**
    * Checks a command that is about to be proposed.
    *

@@ -83,11 +83,6 @@ public final class LargeReplies implements AutoCloseable {
   private final AtomicBoolean recordsLacked = new AtomicBoolean();
   private volatile boolean closed; // never reset
 
-  /** Creates limits whose replies are measured in one go, and read by the threads that ask. */
-  public LargeReplies(Executor tasks, Limits limits) {
-    this(Runnable::run, tasks, limits);
-  }
-
   /**
    * Creates the limits.
    *

@@ -14,13 +14,12 @@ public interface ServedWatchStream extends WatchStream {
 
   /**
    * Names the caller for whom the stream works from now on. Nothing is sent to a watcher whose keys
-   * this caller may not read at that time; the watcher is cancelled instead. The default is for a
-   * store that checks no permissions.
+   * this caller may not read at that time; the watcher is cancelled instead.
    */
-  default void restrictTo(Identity caller) {}
+  void restrictTo(Identity caller);
 
   /** Passes the keys of each watch to an action, on the calling thread. */
-  default void forEachWatch(Consumer<WatchCreateRequest> action) {}
+  void forEachWatch(Consumer<WatchCreateRequest> action);
 
   /**
    * Handles a request whose caller may lack the permission for it.
@@ -35,11 +34,11 @@ public interface ServedWatchStream extends WatchStream {
    * client first gets the waiting events and the progress of each watch. The stream then ends with
    * {@code STOPPED}. Nothing happens while a watch or the client is behind, so repeat the call.
    */
-  default void handOver() {}
+  void handOver();
 
   /**
    * Like {@link #handOver}, but only watches that asked for notices of progress get one. Nothing
    * happens while any other watch would need a notice to resume at the current revision.
    */
-  default void handOverSilently() {}
+  void handOverSilently();
 }

@@ -91,12 +91,6 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
     return open(views, headers, options, WatchMemory.of(memory), WatchLimits.DEFAULT);
   }
 
-  /** Creates the hub of a member that has the JVM to itself. */
-  public static WatchHub open(
-      PublishedViews views, LongFunction<ResponseHeader> headers, WatchHubOptions options) {
-    return open(views, headers, options, MemoryBudget.ofHeap());
-  }
-
   /** Creates a hub with other limits. */
   static WatchHub open(
       PublishedViews views,

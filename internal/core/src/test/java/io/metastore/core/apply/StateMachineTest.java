@@ -22,6 +22,7 @@ import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.ReplyRoom;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.mvcc.range.RangeReader;
 import io.metastore.testkit.storage.TestThreads;
@@ -97,7 +98,8 @@ final class StateMachineTest {
 
   private RangeResponse everything() {
     try (PublishedView view = machine.acquire()) {
-      return RangeReader.range(view, Texts.everything().build()).build();
+      return RangeReader.range(view, Texts.everything().build(), new ReplyRoom(Long.MAX_VALUE))
+          .build();
     }
   }
 
@@ -252,7 +254,9 @@ final class StateMachineTest {
       machine.apply(List.of(commit(4, FOREIGN, Texts.put("a", "2"))));
       machine.close();
       assertEquals(2, held.state().revision());
-      RangeResponse seen = RangeReader.range(held, Texts.everything().build()).build();
+      RangeResponse seen =
+          RangeReader.range(held, Texts.everything().build(), new ReplyRoom(Long.MAX_VALUE))
+              .build();
       assertEquals("1", seen.getKvs(0).getValue().toStringUtf8());
       assertEquals(1, engine.openViews());
     }
@@ -290,7 +294,10 @@ final class StateMachineTest {
                   long revision = view.state().revision();
                   assertTrue(revision >= last, revision + " after " + last);
                   last = revision;
-                  RangeResponse seen = RangeReader.range(view, Texts.everything().build()).build();
+                  RangeResponse seen =
+                      RangeReader.range(
+                              view, Texts.everything().build(), new ReplyRoom(Long.MAX_VALUE))
+                          .build();
                   assertEquals(Math.min(revision - 1, 10), seen.getCount());
                 }
               }

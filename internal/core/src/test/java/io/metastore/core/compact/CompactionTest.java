@@ -192,7 +192,7 @@ final class CompactionTest {
 
   private HashKVResponse hash(long revision) {
     try (PublishedView view = store.view()) {
-      return StoreHash.kv(view, revision).build();
+      return StoreHash.kv(view, revision, () -> false).build();
     }
   }
 
@@ -201,7 +201,8 @@ final class CompactionTest {
   void theCompactorPurges() throws Exception {
     putFour();
     List<Boolean> removals = new CopyOnWriteArrayList<>();
-    Compactor compactor = new Compactor(store::view, System::nanoTime);
+    Compactor compactor =
+        new Compactor(store::view, System::nanoTime, anyState -> true, () -> Long.MAX_VALUE);
     try (TaskScope scope = TaskScope.open("test")) {
       // The test's thread acts as the apply thread until the compaction, the compactor's thread
       // afterwards.
@@ -238,7 +239,11 @@ final class CompactionTest {
     // Each step seems to take an hour, so no pause ends by time.
     AtomicLong clock = new AtomicLong();
     Compactor compactor =
-        new Compactor(store::view, () -> clock.addAndGet(TimeUnit.HOURS.toNanos(1)));
+        new Compactor(
+            store::view,
+            () -> clock.addAndGet(TimeUnit.HOURS.toNanos(1)),
+            anyState -> true,
+            () -> Long.MAX_VALUE);
     Semaphore steps = new Semaphore(0);
     try (TaskScope scope = TaskScope.open("test")) {
       compactor.start(
@@ -280,7 +285,9 @@ final class CompactionTest {
       snapshot.done(compaction(6));
       AtomicReference<StoreUnderTest> current = new AtomicReference<>(store);
       List<Boolean> committed = new CopyOnWriteArrayList<>();
-      Compactor compactor = new Compactor(() -> current.get().view(), System::nanoTime);
+      Compactor compactor =
+          new Compactor(
+              () -> current.get().view(), System::nanoTime, anyState -> true, () -> Long.MAX_VALUE);
       compactor.start(
           scope,
           (batch, wanted) -> {
@@ -327,7 +334,7 @@ final class CompactionTest {
   void anEmptyHistoryHasEtcdsHashForClients() {
     try (StoreUnderTest empty = StoreUnderTest.open("memory", other);
         PublishedView view = empty.view()) {
-      HashKVResponse hash = StoreHash.kv(view, 0).build();
+      HashKVResponse hash = StoreHash.kv(view, 0, () -> false).build();
       assertEquals(0, hash.getHash());
       assertEquals(1_084_519_789, EtcdHash.forClients(hash).getHash());
     }

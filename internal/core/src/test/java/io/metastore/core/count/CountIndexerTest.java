@@ -155,7 +155,9 @@ final class CountIndexerTest {
   void aPurgeOutlastsDamage() throws Exception {
     scope.close();
     store.done(StoreUnderTest.compaction(5));
-    Compactor compactor = new Compactor(store.viewsWithDamage(), System::nanoTime);
+    Compactor compactor =
+        new Compactor(
+            store.viewsWithDamage(), System::nanoTime, anyState -> true, () -> Long.MAX_VALUE);
     CompletableFuture<Void> purged = compactor.whenPurged(5);
     try (TaskScope tasks = TaskScope.open("damaged")) {
       compactor.start(

@@ -127,7 +127,11 @@ final class FakeConsensus implements LocalProposals {
             return readBarrier();
           }
         };
-    return new Consensus(this::propose, barrier, this::status, InstantSource.system());
+    return new Consensus(
+        (proposal, timeout, ticket) -> propose(proposal, timeout),
+        barrier,
+        this::status,
+        InstantSource.system());
   }
 
   CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {

@@ -44,8 +44,8 @@ final class LeaseForwardingTest implements LeasePeers {
   void unansweredCallsGoToTheNextLeader() throws Exception {
     Consensus consensus =
         new Consensus(
-            (proposal, timeout) -> new CompletableFuture<>(),
-            CompletableFuture::new,
+            (proposal, timeout, ticket) -> new CompletableFuture<>(),
+            timeout -> new CompletableFuture<>(),
             () -> new ConsensusStatus(1, SELF, leaderId, 1, 0, 0, false),
             InstantSource.system());
     LeaseExpirer expirer =

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.Engines;
 import io.metastore.core.ReplicatedStore;
@@ -32,6 +33,7 @@ import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.quota.MemoryGuard;
 import io.metastore.core.quota.Quota;
+import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.watch.WatchHub;
 import io.metastore.core.watch.WatchHubOptions;
 import java.nio.file.Path;
@@ -84,7 +86,8 @@ final class LeaseRig implements AutoCloseable {
             engine,
             published,
             consensus,
-            new ApplyListeners(List.of(), expirer, changes -> {}, () -> {}));
+            new ApplyListeners(List.of(), expirer, changes -> {}, () -> {}),
+            MemoryBudget.ofHeap());
     consensus.applyTo(stateMachine);
     store =
         new ReplicatedStore(
@@ -94,7 +97,8 @@ final class LeaseRig implements AutoCloseable {
                 WatchHub.open(
                     stateMachine,
                     revision -> ResponseHeader.getDefaultInstance(),
-                    WatchHubOptions.of(Duration.ofMinutes(10), 1 << 20)),
+                    WatchHubOptions.of(Duration.ofMinutes(10), 1 << 20),
+                    MemoryBudget.ofHeap()),
                 new LeaseRenewer(
                     consensus.ports(),
                     expirer,
@@ -104,11 +108,18 @@ final class LeaseRig implements AutoCloseable {
                 Runnable::run,
                 new ReplicatedStore.Maintenance(
                     engine::sizes,
-                    new Compactor(stateMachine::acquire, System::nanoTime),
+                    new Compactor(
+                        stateMachine::acquire,
+                        System::nanoTime,
+                        anyState -> true,
+                        () -> Long.MAX_VALUE),
                     new Quota(Quota.UNLIMITED, () -> 0, System::nanoTime),
-                    MemoryGuard.unlimited(stateMachine::acquire),
+                    new MemoryGuard(Long.MAX_VALUE, null, stateMachine::acquire, () -> 0),
                     Engines.snapshots(stateMachine::acquire)),
-                new ReplicatedStore.Settings(TTL_MIN, 1 << 20, 128, "3.6.0", REPLY_BYTES_MAX, 0)));
+                new ReplicatedStore.Settings(TTL_MIN, 1 << 20, 128, "3.6.0", REPLY_BYTES_MAX, 0)),
+            new LargeReplies(
+                Runnable::run, Runnable::run, LargeReplies.Limits.of(MemoryBudget.ofHeap())),
+            () -> false);
     expirer.check();
   }
 

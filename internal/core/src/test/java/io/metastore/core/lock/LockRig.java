@@ -32,6 +32,7 @@ import io.metastore.core.message.Proposal;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.quota.MemoryGuard;
 import io.metastore.core.quota.Quota;
+import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.watch.WatchHub;
 import io.metastore.core.watch.WatchHubOptions;
@@ -68,7 +69,8 @@ final class LockRig implements AutoCloseable {
         WatchHub.open(
             published,
             revision -> consensus.status().header(revision),
-            WatchHubOptions.of(Duration.ofHours(1), 1 << 20));
+            WatchHubOptions.of(Duration.ofHours(1), 1 << 20),
+            MemoryBudget.ofHeap());
     LeaseExpirer expirer =
         new LeaseExpirer(
             consensus.ports(),
@@ -82,7 +84,8 @@ final class LockRig implements AutoCloseable {
             engine,
             published,
             consensus,
-            new ApplyListeners(List.of(hub), expirer, changes -> {}, () -> {}));
+            new ApplyListeners(List.of(hub), expirer, changes -> {}, () -> {}),
+            MemoryBudget.ofHeap());
     hub.start(scope);
     scope.fork("expirer", expirer::run);
     store =
@@ -100,12 +103,16 @@ final class LockRig implements AutoCloseable {
                 Runnable::run,
                 new ReplicatedStore.Maintenance(
                     engine::sizes,
-                    new Compactor(machine::acquire, () -> 0),
+                    new Compactor(
+                        machine::acquire, () -> 0, anyState -> true, () -> Long.MAX_VALUE),
                     new Quota(Quota.UNLIMITED, () -> 0, () -> 0),
-                    MemoryGuard.unlimited(machine::acquire),
+                    new MemoryGuard(Long.MAX_VALUE, null, machine::acquire, () -> 0),
                     Engines.snapshots(machine::acquire)),
                 new ReplicatedStore.Settings(
-                    2, 1 << 20, 128, "3.6.0", MemoryBudget.ofHeap().bytes(MemoryShare.REPLY), 0)));
+                    2, 1 << 20, 128, "3.6.0", MemoryBudget.ofHeap().bytes(MemoryShare.REPLY), 0)),
+            new LargeReplies(
+                Runnable::run, Runnable::run, LargeReplies.Limits.of(MemoryBudget.ofHeap())),
+            () -> false);
   }
 
   /** Returns the reply to the last proposal. Call it on the thread that has proposed. */
@@ -224,10 +231,14 @@ final class LockRig implements AutoCloseable {
     private long index;
 
     Consensus ports() {
-      return new Consensus(this::propose, this::readBarrier, this::status, InstantSource.system());
+      return new Consensus(
+          (proposal, timeout, ticket) -> propose(proposal),
+          timeout -> readBarrier(),
+          this::status,
+          InstantSource.system());
     }
 
-    CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
+    CompletableFuture<Reply> propose(Proposal proposal) {
       CompletableFuture<Void> delay = delays.poll();
       return delay == null ? apply(proposal) : delay.thenCompose(arrived -> apply(proposal));
     }

@@ -99,7 +99,9 @@ final class ArchiveModelTest {
       }
       try (PublishedView restored = StoreMeta.publish(to)) {
         assertEquals(from.state().appliedIndex(), restored.state().appliedIndex());
-        assertEquals(StoreHash.all(from).getHash(), StoreHash.all(restored).getHash());
+        assertEquals(
+            StoreHash.all(from, () -> false).getHash(),
+            StoreHash.all(restored, () -> false).getHash());
       }
       if (random.nextBoolean()) {
         snapshot(from);

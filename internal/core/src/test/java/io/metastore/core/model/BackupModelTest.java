@@ -95,7 +95,9 @@ final class BackupModelTest {
   private static void copy(PublishedView from, LogList log, StorageEngine to) throws IOException {
     write(new StoreSource(from, CLUSTER), to);
     try (PublishedView restored = StoreMeta.publish(to)) {
-      assertEquals(StoreHash.all(from).getHash(), StoreHash.all(restored).getHash());
+      assertEquals(
+          StoreHash.all(from, () -> false).getHash(),
+          StoreHash.all(restored, () -> false).getHash());
       assertEquals(from.state(), restored.state());
     }
   }

@@ -17,6 +17,7 @@ import io.metastore.core.message.LeaseLeasesRequest;
 import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.reply.ReplyReader;
 import io.metastore.support.model.Answer;
 import io.metastore.support.model.Command;
 import io.metastore.support.model.KeyChange;
@@ -119,7 +120,7 @@ final class CoreSubject implements Subject {
               .thenApply(Answers::of);
       case Command.Watch watch -> CompletableFuture.completedFuture(watch(watch));
       case Command.Stream stream ->
-          Streamed.of(member.store().rangeStream(Messages.of(stream.range())));
+          Streamed.of(member.store().rangeStream(Messages.of(stream.range()), ReplyReader.LOCAL));
       case Command.HashAt hash ->
           member
               .store()

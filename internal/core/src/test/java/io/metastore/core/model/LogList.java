@@ -98,7 +98,11 @@ final class LogList implements LocalProposals {
   }
 
   Consensus ports() {
-    return new Consensus(this::propose, this::readBarrier, this::status, InstantSource.system());
+    return new Consensus(
+        (proposal, timeout, ticket) -> propose(proposal, timeout),
+        timeout -> readBarrier(),
+        this::status,
+        InstantSource.system());
   }
 
   CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {

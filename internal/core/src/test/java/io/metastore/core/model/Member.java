@@ -27,6 +27,7 @@ import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.quota.MemoryGuard;
 import io.metastore.core.quota.Quota;
+import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.watch.WatchHub;
 import io.metastore.core.watch.WatchHubOptions;
@@ -94,7 +95,8 @@ final class Member implements AutoCloseable {
           WatchHub.open(
               published,
               revision -> ResponseHeader.newBuilder().setRevision(revision).build(),
-              WatchHubOptions.of(Duration.ofHours(1), RESPONSE_BYTES_MAX));
+              WatchHubOptions.of(Duration.ofHours(1), RESPONSE_BYTES_MAX),
+              MemoryBudget.ofHeap());
       // The clock does not run, so no lease expires.
       LeaseExpirer expirer =
           new LeaseExpirer(
@@ -104,7 +106,8 @@ final class Member implements AutoCloseable {
               engine,
               published,
               log,
-              new ApplyListeners(List.of(hub), expirer, changes -> {}, () -> {}));
+              new ApplyListeners(List.of(hub), expirer, changes -> {}, () -> {}),
+              MemoryBudget.ofHeap());
       log.start(stateMachine);
       log.replay();
       hub.start(scope);
@@ -119,9 +122,10 @@ final class Member implements AutoCloseable {
                   Runnable::run,
                   new ReplicatedStore.Maintenance(
                       engine::sizes,
-                      new Compactor(stateMachine::acquire, () -> 0),
+                      new Compactor(
+                          stateMachine::acquire, () -> 0, anyState -> true, () -> Long.MAX_VALUE),
                       new Quota(Quota.UNLIMITED, () -> 0, () -> 0),
-                      MemoryGuard.unlimited(stateMachine::acquire),
+                      new MemoryGuard(Long.MAX_VALUE, null, stateMachine::acquire, () -> 0),
                       Engines.snapshots(published::acquire)),
                   new ReplicatedStore.Settings(
                       LIMITS.leaseTtlMin(),
@@ -129,7 +133,10 @@ final class Member implements AutoCloseable {
                       LIMITS.txnOpsMax(),
                       "3.6.0",
                       MemoryBudget.ofHeap().bytes(MemoryShare.REPLY),
-                      0)));
+                      0)),
+              new LargeReplies(
+                  Runnable::run, Runnable::run, LargeReplies.Limits.of(MemoryBudget.ofHeap())),
+              () -> false);
       scope.fork("expirer", expirer::run);
       watcher =
           new WatchCollector(

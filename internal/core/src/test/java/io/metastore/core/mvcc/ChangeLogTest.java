@@ -85,7 +85,7 @@ final class ChangeLogTest {
       for (long from = 1; from <= head + 1; from++) {
         long first = from;
         List<String> expected = changes.stream().filter(c -> main(c) >= first).toList();
-        List<KeyEvent> events = read(ChangeLog.open(view, from));
+        List<KeyEvent> events = read(ChangeLog.open(view, new Revision(from, 0)));
         assertEquals(expected, events.stream().map(ChangeLogTest::describe).toList());
       }
     }
@@ -94,7 +94,7 @@ final class ChangeLogTest {
   @Test
   void theHistoryCanBeContinuedAtAnyChange() {
     try (PublishedView view = store.view()) {
-      for (KeyEvent event : read(ChangeLog.open(view, 1))) {
+      for (KeyEvent event : read(ChangeLog.open(view, new Revision(1, 0)))) {
         try (ChangeLog rest = ChangeLog.open(view, event.revision())) {
           assertEquals(event.revision(), Objects.requireNonNull(rest.next()).revision());
         }
@@ -120,7 +120,7 @@ final class ChangeLogTest {
     try (PublishedView view = store.view()) {
       CountingView counting = new CountingView(view.view());
       ReadState state = new PublishedView(view.state(), counting);
-      for (KeyEvent event : read(ChangeLog.open(state, from))) {
+      for (KeyEvent event : read(ChangeLog.open(state, new Revision(from, 0)))) {
         long revision = event.revision().main();
         Event message = event.message(true);
         assertEquals(revision, message.getKv().getModRevision());

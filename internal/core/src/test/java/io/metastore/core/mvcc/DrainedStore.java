@@ -16,6 +16,7 @@ import io.metastore.core.Texts;
 import io.metastore.core.apply.LogCommand;
 import io.metastore.core.auth.AuthLedger;
 import io.metastore.core.auth.AuthTable;
+import io.metastore.core.auth.ForeignKeys;
 import io.metastore.core.consensus.Reply;
 import io.metastore.core.message.DeleteRangeResponse;
 import io.metastore.core.message.KeyValue;
@@ -83,7 +84,7 @@ public final class DrainedStore implements AutoCloseable {
     WriteBatch batch = new WriteBatch();
     MvccWriter writer =
         MvccWriter.begin(published, batch, cache, engine, SpillLimit.DEFAULT, replyRoom, counts);
-    AuthLedger ledger = new AuthLedger(AuthTable.read(published.view()), writer.view());
+    AuthLedger ledger = new AuthLedger(AuthTable.read(published.view()), writer, new ForeignKeys());
     List<Reply> replies = new ArrayList<>();
     for (Proposal proposal : proposals) {
       replies.add(LogCommand.execute(1, proposal, writer, ledger, collector));
@@ -138,7 +139,7 @@ public final class DrainedStore implements AutoCloseable {
   }
 
   public RangeResponse range(RangeRequest.Builder request) {
-    return RangeReader.range(published, request.build()).build();
+    return RangeReader.range(published, request.build(), new ReplyRoom(Long.MAX_VALUE)).build();
   }
 
   /** Returns the keys of a range's response, in their order. */

@@ -210,7 +210,7 @@ final class PurgeModelTest {
     List<Integer> all = new ArrayList<>();
     for (StoreUnderTest store : stores) {
       try (PublishedView view = store.view()) {
-        all.add(StoreHash.all(view).getHash());
+        all.add(StoreHash.all(view, () -> false).getHash());
       }
     }
     assertEquals(all.get(0), all.get(1), "Hash");
@@ -218,7 +218,7 @@ final class PurgeModelTest {
 
   private static HashKVResponse hash(StoreUnderTest store, long at) {
     try (PublishedView view = store.view()) {
-      return StoreHash.kv(view, at).build();
+      return StoreHash.kv(view, at, () -> false).build();
     }
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.memory.MemoryBudget;
 import io.metastore.core.message.Event;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.WatchResponse;
@@ -35,7 +36,7 @@ final class BufferedStreamTest {
   void open() throws Exception {
     store = new WatchedStore(directory, WatchedStore.options());
     store.put("a", "");
-    hub = WatchHub.open(store, WatchedStore::header, WatchedStore.options());
+    hub = WatchHub.open(store, WatchedStore::header, WatchedStore.options(), MemoryBudget.ofHeap());
     client = new Client(hub);
     client.request(Client.key("a").setStartRevision(2));
     HubMessage.SyncRequested arrived = (HubMessage.SyncRequested) hub.mailbox().take();

@@ -6,6 +6,7 @@ import io.metastore.core.StoreUnderTest;
 import io.metastore.core.mvcc.ChangeLog;
 import io.metastore.core.mvcc.KeyEvent;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.Revision;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -27,7 +28,7 @@ final class MatchingTest {
       store.done(StoreUnderTest.put("a", "x".repeat(1000)));
       store.done(StoreUnderTest.delete("a"));
       try (PublishedView view = store.view();
-          ChangeLog log = ChangeLog.open(view, 3)) {
+          ChangeLog log = ChangeLog.open(view, new Revision(3, 0))) {
         KeyEvent delete = Objects.requireNonNull(log.next());
         matching.add(delete);
         matching.add(delete);
@@ -44,7 +45,7 @@ final class MatchingTest {
     try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
       store.done(StoreUnderTest.put("a", "x".repeat(100_000)));
       try (PublishedView view = store.view();
-          ChangeLog log = ChangeLog.open(view, 2)) {
+          ChangeLog log = ChangeLog.open(view, new Revision(2, 0))) {
         KeyEvent put = Objects.requireNonNull(log.next());
         int revisions = 0;
         for (; !matching.endsSection(revisions); revisions++) {

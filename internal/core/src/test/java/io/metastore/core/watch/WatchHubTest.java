@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.memory.MemoryBudget;
 import io.metastore.core.message.Event;
 import io.metastore.core.message.Event.EventType;
 import io.metastore.core.message.Proposal;
@@ -662,7 +663,8 @@ final class WatchHubTest {
     assertEquals(-1, client.next().getWatchId());
     // A second hub gets no publications until the end, as if a snapshot had been installed.
     try (io.metastore.core.task.TaskScope scope = io.metastore.core.task.TaskScope.open("gap")) {
-      WatchHub other = WatchHub.open(store, WatchedStore::header, WatchedStore.options());
+      WatchHub other =
+          WatchHub.open(store, WatchedStore::header, WatchedStore.options(), MemoryBudget.ofHeap());
       other.start(scope);
       Client behind = new Client(other);
       behind.create(key("a"));

@@ -1,6 +1,7 @@
 package io.metastore.core.watch;
 
 import com.google.protobuf.ByteString;
+import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryPool;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.api.storage.StorageOptions;
@@ -65,7 +66,8 @@ final class WatchedStore implements PublishedViews, AutoCloseable {
             engine,
             published,
             LocalProposals.NONE,
-            new ApplyListeners(List.of(hub), changes -> {}, changes -> {}, () -> {}));
+            new ApplyListeners(List.of(hub), changes -> {}, changes -> {}, () -> {}),
+            MemoryBudget.ofHeap());
     hub.start(scope);
   }
 

@@ -32,16 +32,6 @@ public final class TokenTable {
   private record Token(String user, AtomicLong usedAt) {}
 
   /**
-   * Creates an empty table for a member that applies each entry as soon as it is committed.
-   *
-   * @param ttl time for which a token remains valid after its last use
-   * @param nanoTime a monotonic clock
-   */
-  public TokenTable(Duration ttl, LongSupplier nanoTime) {
-    this(ttl, nanoTime, () -> 0);
-  }
-
-  /**
    * Creates an empty table.
    *
    * @param ttl time for which a token remains valid after its last use

@@ -2,9 +2,7 @@ package io.metastore.core.backup.send;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
-import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryPool;
-import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.memory.Reservation;
 import io.metastore.backup.BackupSource;
 import io.metastore.backup.etcd.EtcdFileBuilder;
@@ -61,22 +59,6 @@ public final class SnapshotSender implements AutoCloseable {
   // Set at most once, before the first snapshot.
   private volatile @Nullable StoreCheckpoints checkpoints;
 
-  /** Creates the sender of a member that has the JVM to itself. */
-  public SnapshotSender(
-      String name,
-      Supplier<PublishedView> views,
-      LongSupplier clusterId,
-      Path temporary,
-      NodeMetrics metrics) {
-    this(
-        name,
-        views,
-        clusterId,
-        temporary,
-        MemoryBudget.ofHeap().pool(MemoryShare.SNAPSHOT_SORT),
-        metrics);
-  }
-
   /**
    * Creates a sender.
    *
@@ -120,13 +102,8 @@ public final class SnapshotSender implements AutoCloseable {
         SNAPSHOTS_MAX * piece);
   }
 
-  /** Opens a snapshot. The store is read when the first piece is requested. */
-  public SnapshotStream open(SnapshotRequest request) {
-    return open(request, EtcdFileBuilder.STORAGE_VERSION);
-  }
-
   /**
-   * Opens a snapshot of a server with a version.
+   * Opens a snapshot. The store is read when the first piece is requested.
    *
    * @param version stated by the pieces of etcd's format; not empty. The file may state an older
    *     one

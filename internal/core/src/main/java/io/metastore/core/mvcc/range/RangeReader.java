@@ -32,11 +32,6 @@ public final class RangeReader {
     return KeyRanges.isSingle(request.getRangeEnd());
   }
 
-  /** Reads a range without a limit for the reply. */
-  public static RangeResponse.Builder range(ReadState state, RangeRequest request) {
-    return range(state, request, new ReplyRoom(Long.MAX_VALUE));
-  }
-
   /**
    * Reads a range as one part of a reply.
    *

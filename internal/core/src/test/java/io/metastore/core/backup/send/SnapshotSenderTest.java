@@ -13,6 +13,7 @@ import io.metastore.api.memory.MemoryPool;
 import io.metastore.backup.BackupSink;
 import io.metastore.backup.BackupSource;
 import io.metastore.backup.etcd.EtcdFile;
+import io.metastore.backup.etcd.EtcdFileBuilder;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.core.CountingEngine;
 import io.metastore.core.Engines;
@@ -119,7 +120,7 @@ final class SnapshotSenderTest {
   @Test
   void piecesAreAFileAndItsHash() throws Exception {
     ByteArrayOutputStream file = new ByteArrayOutputStream();
-    try (SnapshotStream snapshot = sender.open(ETCD)) {
+    try (SnapshotStream snapshot = sender.open(ETCD, EtcdFileBuilder.STORAGE_VERSION)) {
       SnapshotResponse piece = snapshot.next().join();
       long size = piece.getRemainingBytes() + piece.getBlob().size();
       while (piece.getBlob().size() != HASH_BYTES) {
@@ -139,7 +140,7 @@ final class SnapshotSenderTest {
   void allVersionsAreSentWithoutACopyOnTheDisk(boolean ownFormat) throws Exception {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     SnapshotRequest request = SnapshotRequest.newBuilder().setMetastoreFormat(ownFormat).build();
-    try (SnapshotStream snapshot = sender.open(request)) {
+    try (SnapshotStream snapshot = sender.open(request, EtcdFileBuilder.STORAGE_VERSION)) {
       SnapshotResponse piece;
       do {
         piece = snapshot.next().join();
@@ -191,14 +192,15 @@ final class SnapshotSenderTest {
   void oneSnapshotTooManyIsRefusedUntilAnotherEnds() {
     List<SnapshotStream> open = new ArrayList<>();
     for (int i = 0; i < SnapshotSender.SNAPSHOTS_MAX; i++) {
-      open.add(sender.open(ETCD));
+      open.add(sender.open(ETCD, EtcdFileBuilder.STORAGE_VERSION));
     }
-    assertRefused(ErrorCode.REQUEST_TOO_MANY_REQUESTS, sender.open(ETCD));
+    assertRefused(
+        ErrorCode.REQUEST_TOO_MANY_REQUESTS, sender.open(ETCD, EtcdFileBuilder.STORAGE_VERSION));
     open.getFirst().close();
     Await.until(
         "there is room again",
         () -> {
-          try (SnapshotStream next = sender.open(ETCD)) {
+          try (SnapshotStream next = sender.open(ETCD, EtcdFileBuilder.STORAGE_VERSION)) {
             return !next.next().isCompletedExceptionally();
           }
         });
@@ -207,7 +209,7 @@ final class SnapshotSenderTest {
 
   @Test
   void closedSenderEndsItsSnapshots() {
-    SnapshotStream snapshot = sender.open(ETCD);
+    SnapshotStream snapshot = sender.open(ETCD, EtcdFileBuilder.STORAGE_VERSION);
     var unused = snapshot.next().join();
     sender.close();
     assertRefused(ErrorCode.STOPPED, snapshot);

@@ -143,9 +143,11 @@ final class RangeReaderTest {
             ErrorCode.COMPACTED,
             assertThrows(
                     MetastoreException.class,
-                    () -> RangeReader.range(view, request.setRevision(5).build()))
+                    () ->
+                        RangeReader.range(
+                            view, request.setRevision(5).build(), new ReplyRoom(Long.MAX_VALUE)))
                 .code());
-        RangeReader.range(view, request.setRevision(6).build());
+        RangeReader.range(view, request.setRevision(6).build(), new ReplyRoom(Long.MAX_VALUE));
       }
     }
   }

@@ -93,6 +93,9 @@
     <htm.version>3.1.1</htm.version>
     <!-- 10.26.5 to 10.26.9 accept JSON objects as elements. -->
     <preact.version>10.26.4</preact.version>
+    <!-- That of Spring Boot 4. -->
+    <jackson-3.version>3.1.8</jackson-3.version>
+    <jasypt-spring-boot.version>4.0.4</jasypt-spring-boot.version>
     <jsr305.version>3.0.2</jsr305.version>
     <nullaway.version>0.14.3</nullaway.version>
     <protobuf.version>4.36.2</protobuf.version>

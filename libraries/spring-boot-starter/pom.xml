@@ -81,6 +81,13 @@
       <version>${spring-cloud-boot-3.version}</version>
       <scope>provided</scope>
     </dependency>
+    <!-- Jackson 2 comes with Actuator. -->
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson-3.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-core</artifactId>
@@ -107,6 +114,12 @@
       <scope>provided</scope>
     </dependency>
 
+    <dependency>
+      <groupId>com.github.ulisesbocchio</groupId>
+      <artifactId>jasypt-spring-boot</artifactId>
+      <version>${jasypt-spring-boot.version}</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-validation</artifactId>
@@ -192,13 +205,13 @@
               <groups combine.self="override"/>
               <excludedGroups combine.self="override"/>
               <includes>**/*Test,**/*IT</includes>
-              <!-- The provider uses nothing of Spring. -->
-              <excludes>**/ShedLockIT</excludes>
+              <!-- ShedLock's provider uses nothing of Spring, and Jasypt does not run on Boot 4.2. -->
+              <excludes>**/ShedLockIT,**/JasyptIT</excludes>
               <reportsDirectory>${project.build.directory}/boot-4</reportsDirectory>
               <systemPropertyVariables>
                 <expected.boot>${spring-boot-4.version}</expected.boot>
               </systemPropertyVariables>
-              <classpathDependencyExcludes>org.springframework*,io.micrometer,io.projectreactor,ch.qos.logback,org.hibernate.validator,jakarta.*,org.yaml,org.apache.*,com.fasterxml*,org.jboss.logging</classpathDependencyExcludes>
+              <classpathDependencyExcludes>org.springframework*,io.micrometer,io.projectreactor,ch.qos.logback,org.hibernate.validator,jakarta.*,org.yaml,org.apache.*,com.fasterxml*,tools.jackson*,com.github.ulisesbocchio,org.jboss.logging</classpathDependencyExcludes>
               <additionalClasspathDependencies>
                 <dependency>
                   <groupId>org.springframework.boot</groupId>
@@ -213,6 +226,11 @@
                 <dependency>
                   <groupId>org.springframework.boot</groupId>
                   <artifactId>spring-boot-starter-validation</artifactId>
+                  <version>${spring-boot-4.version}</version>
+                </dependency>
+                <dependency>
+                  <groupId>org.springframework.boot</groupId>
+                  <artifactId>spring-boot-starter-jackson</artifactId>
                   <version>${spring-boot-4.version}</version>
                 </dependency>
                 <dependency>

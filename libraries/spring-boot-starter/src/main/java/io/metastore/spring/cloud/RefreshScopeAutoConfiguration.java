@@ -43,4 +43,16 @@ public final class RefreshScopeAutoConfiguration {
       scopes.forEach(RefreshScope::refreshAll);
     }
   }
+
+  /**
+   * Spring Cloud's own refresh decrypts the application's files alone, and ranks the result above
+   * the store. This runs before Spring Cloud binds the beans again.
+   */
+  @EventListener
+  @Order(Ordered.HIGHEST_PRECEDENCE)
+  void decrypt(EnvironmentChangeEvent event) {
+    if (context.equals(event.getSource())) {
+      context.getBean(ImportedConfiguration.class).decryptAgain();
+    }
+  }
 }

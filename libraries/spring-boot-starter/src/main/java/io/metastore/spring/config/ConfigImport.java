@@ -5,34 +5,28 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataLocation;
-import org.springframework.boot.context.config.ConfigDataResource;
-import org.springframework.core.env.Environment;
 
-/** One location {@code metastore:…} of {@code spring.config.import}. Immutable. */
-final class ConfigImport extends ConfigDataResource {
+/**
+ * One location {@code metastore:…} of {@code spring.config.import}. Immutable.
+ *
+ * @param path the key of a document, or a folder, which ends with a slash
+ * @param required false if the location begins with {@code optional:}
+ */
+record ConfigImport(String path, boolean required) {
   static final String SCHEME = "metastore:";
+  static final String SHARED_NAME = "application";
 
   private static final String DEFAULT_FOLDER = "/config/";
-  private static final String SHARED_NAME = "application";
 
   /** Endings of documents. A later one overrides an earlier one, as among Boot's files. */
   private static final List<String> ENDINGS = List.of(".yaml", ".yml", ".properties");
 
-  private final String path;
-  private final boolean required;
-
-  private ConfigImport(String path, boolean required) {
-    this.path = path;
-    this.required = required;
-  }
-
   /**
-   * Parses a location.
+   * Parses a path.
    *
    * @throws SetupException if it is neither a folder nor a document
    */
-  static ConfigImport of(ConfigDataLocation location) {
-    String path = location.getNonPrefixedValue(SCHEME).strip();
+  static ConfigImport of(String path, boolean required) {
     if (path.startsWith("//") || path.contains("://") || path.contains("@")) {
       throw new SetupException(
           "spring.config.import: a location metastore: names keys, not a server.",
@@ -43,56 +37,49 @@ final class ConfigImport extends ConfigDataResource {
           "spring.config.import: " + SCHEME + path + " is neither a folder nor a document.",
           "End it with a slash, or with one of " + ENDINGS + ".");
     }
-    return new ConfigImport(path.isEmpty() ? DEFAULT_FOLDER : path, !location.isOptional());
+    return new ConfigImport(path.isEmpty() ? DEFAULT_FOLDER : path, required);
   }
 
   private static @Nullable String ending(String path) {
     return ENDINGS.stream().filter(path::endsWith).findFirst().orElse(null);
   }
 
-  /** Returns true if the application cannot start without an answer of the store. */
-  boolean required() {
-    return required;
+  boolean isFolder() {
+    return path.endsWith("/");
+  }
+
+  /** The default folder cannot be mistyped, and it is empty in each new store. */
+  boolean mustExist() {
+    return required && !path.equals(DEFAULT_FOLDER);
   }
 
   /** Returns the common prefix of all keys of this import. */
   String prefix() {
-    return path.endsWith("/") ? path : path.substring(0, path.lastIndexOf('.'));
+    return isFolder() ? path : path.substring(0, path.lastIndexOf('.'));
   }
 
   /**
    * Returns the keys of documents, and the folders of single properties, which end with a slash. A
    * later one overrides an earlier one.
+   *
+   * @param names the shared name and that of the application
+   * @param suffix empty, or a hyphen and a profile
    */
-  List<String> layers(Environment environment) {
-    List<String> suffixes = new ArrayList<>(List.of(""));
-    String[] active = environment.getActiveProfiles();
-    for (String profile : active.length > 0 ? active : environment.getDefaultProfiles()) {
-      suffixes.add("-" + profile);
+  List<String> keys(List<String> names, String suffix) {
+    if (!isFolder()) {
+      return List.of(prefix() + suffix + ending(path));
     }
-    String ending = ending(path);
-    if (ending != null) {
-      return suffixes.stream().map(suffix -> prefix() + suffix + ending).toList();
+    List<String> keys = new ArrayList<>();
+    for (String name : names) {
+      ENDINGS.forEach(ending -> keys.add(path + name + suffix + ending));
+      keys.add(path + name + suffix + "/");
     }
-    String own = environment.getProperty("spring.application.name", SHARED_NAME).strip();
-    List<String> layers = new ArrayList<>();
-    for (String suffix : suffixes) {
-      for (String name : List.of(SHARED_NAME, own)) {
-        ENDINGS.forEach(each -> layers.add(path + name + suffix + each));
-        layers.add(path + name + suffix + "/");
-      }
-    }
-    return layers.stream().distinct().toList();
+    return keys;
   }
 
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof ConfigImport that && path.equals(that.path);
-  }
-
-  @Override
-  public int hashCode() {
-    return path.hashCode();
+  /** Returns the location as a value of {@code spring.config.import}. */
+  String location() {
+    return (required ? "" : ConfigDataLocation.OPTIONAL_PREFIX) + this;
   }
 
   @Override

@@ -47,12 +47,7 @@ final class FirstRead {
             .withTimeout(left.compareTo(ATTEMPT_MAX) < 0 ? left.plus(ATTEMPT_MIN) : ATTEMPT_MAX)
             .range(range);
       } catch (RefusedException e) {
-        throw new SetupException(
-            "The store refuses to read " + location + ": " + e.getMessage() + ".",
-            "Check metastore.remote.username and metastore.remote.password, and that the user may"
-                + " read the prefix "
-                + location.prefix()
-                + ".");
+        throw refused(location, e);
       } catch (MetastoreException e) {
         if (Thread.currentThread().isInterrupted()
             || limit.minusNanos(System.nanoTime() - start).isNegative()) {
@@ -64,6 +59,16 @@ final class FirstRead {
         LockSupport.parkNanos(PAUSE.toNanos());
       }
     }
+  }
+
+  /** Explains why the store does not let the application read an import. */
+  static SetupException refused(ConfigImport location, RefusedException why) {
+    return new SetupException(
+        "The store refuses to read " + location + ": " + why.getMessage() + ".",
+        "Check metastore.remote.username and metastore.remote.password, and that the user may"
+            + " read the prefix "
+            + location.prefix()
+            + ".");
   }
 
   private static RangeResult withoutQuorum(

@@ -5,7 +5,6 @@ import io.metastore.spring.store.AotBuild;
 import io.metastore.spring.store.EarlyStore;
 import io.metastore.spring.store.MetastoreProperties;
 import io.metastore.spring.store.StoreOpener;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
@@ -18,6 +17,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.MutablePropertySources;
 
 /**
  * Start of the imports of one application. They are read after Boot's files and the context's
@@ -49,19 +49,16 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
   }
 
   private void load(ConfigurableApplicationContext context) {
-    List<ImportResolver.Mark> marks =
-        context.getEnvironment().getPropertySources().stream()
-            .filter(ImportResolver.Mark.class::isInstance)
-            .map(ImportResolver.Mark.class::cast)
-            .toList();
-    if (marks.isEmpty() || context.getEnvironment().getPropertySources().contains(CLOUD_REFRESH)) {
+    MutablePropertySources sources = context.getEnvironment().getPropertySources();
+    if (sources.stream().noneMatch(ImportMark.class::isInstance)
+        || sources.contains(CLOUD_REFRESH)) {
       return;
     }
     if (AotBuild.isRunning() && isEmbedded(context)) {
       // A member would write a data directory on the build machine, and wait for its cluster.
       LoggerFactory.getLogger(ImportListener.class)
           .info("The build starts no embedded store, so it imports no properties from the store");
-      register(context, new ImportedConfiguration(context));
+      register(context, ImportedConfiguration.empty(context));
       return;
     }
     MetastoreProperties properties = MetastoreProperties.of(context.getEnvironment());
@@ -69,7 +66,7 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
       return;
     }
     Metastore store = EarlyStore.of(context).orElseGet(() -> open(context, properties));
-    register(context, ImportedConfiguration.load(context, store, marks, properties));
+    register(context, ImportedConfiguration.load(context, store, properties.config()));
   }
 
   /** Looks only at the names, because a build may lack the values of placeholders. */

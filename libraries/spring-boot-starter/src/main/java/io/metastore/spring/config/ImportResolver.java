@@ -1,5 +1,6 @@
 package io.metastore.spring.config;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigData;
@@ -8,37 +9,73 @@ import org.springframework.boot.context.config.ConfigDataLoaderContext;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
-import org.springframework.core.env.PropertySource;
+import org.springframework.boot.context.config.ConfigDataResource;
+import org.springframework.boot.context.config.Profiles;
+import org.springframework.util.StringUtils;
 
-/** Boot's entry to {@code metastore:}. It only marks the place of each import. */
+/**
+ * Boot's entry to {@code metastore:}. It marks the places of each import, and adds the stored
+ * documents during a {@link ConfigDataPass}.
+ */
 final class ImportResolver
-    implements ConfigDataLocationResolver<ConfigImport>, ConfigDataLoader<ConfigImport> {
-  /** Property source without properties. The imported properties go behind it. */
-  static final class Mark extends PropertySource<ConfigImport> {
-    private Mark(ConfigImport location) {
-      super("import of " + location, location);
-    }
-
-    @Override
-    public @Nullable Object getProperty(String name) {
-      return null;
-    }
-  }
-
+    implements ConfigDataLocationResolver<ImportResource>, ConfigDataLoader<ImportResource> {
   @Override
   public boolean isResolvable(
       ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-    return location.hasPrefix(ConfigImport.SCHEME);
+    return location.hasPrefix(ConfigImport.SCHEME) || relativePath(context, location) != null;
   }
 
-  @Override
-  public List<ConfigImport> resolve(
+  /** As in a file, a location without a scheme and a leading slash is beside its document. */
+  private static @Nullable String relativePath(
       ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-    return List.of(ConfigImport.of(location));
+    String folder = context.getParent() instanceof ImportResource parent ? parent.folder() : null;
+    String path = location.getValue().strip();
+    return folder == null || path.startsWith("/") || path.contains(":")
+        ? null
+        : StringUtils.cleanPath(folder + path);
   }
 
   @Override
-  public ConfigData load(ConfigDataLoaderContext context, ConfigImport location) {
-    return new ConfigData(List.of(new Mark(location)));
+  public List<ImportResource> resolve(
+      ConfigDataLocationResolverContext context, ConfigDataLocation location) {
+    return resources(context, location, null);
+  }
+
+  @Override
+  public List<ImportResource> resolveProfileSpecific(
+      ConfigDataLocationResolverContext context, ConfigDataLocation location, Profiles profiles) {
+    return resources(context, location, profiles);
+  }
+
+  private static List<ImportResource> resources(
+      ConfigDataLocationResolverContext context,
+      ConfigDataLocation location,
+      @Nullable Profiles profiles) {
+    ConfigDataPass pass = ConfigDataPass.running();
+    if (pass != null && location.getValue().equals(ConfigDataPass.FILE_LOCATION)) {
+      return profiles == null ? List.of(pass.file()) : List.of();
+    }
+    String relative = relativePath(context, location);
+    ConfigImport parsed =
+        ConfigImport.of(
+            relative != null ? relative : location.getNonPrefixedValue(ConfigImport.SCHEME).strip(),
+            !location.isOptional());
+    List<ImportResource> resources = new ArrayList<>();
+    ConfigDataResource parent = context.getParent();
+    if (pass == null || parent == null || parent.equals(pass.file())) {
+      ImportMark mark = new ImportMark(parsed, profiles != null, parent != null);
+      resources.add(new ImportResource(mark.getName(), List.of(mark), mark.ofProfiles()));
+    }
+    if (pass != null && profiles == null) {
+      resources.addAll(pass.documents(parsed));
+    } else if (pass != null && profiles != null) {
+      profiles.forEach(profile -> resources.addAll(pass.documents(parsed, profile)));
+    }
+    return resources;
+  }
+
+  @Override
+  public ConfigData load(ConfigDataLoaderContext context, ImportResource resource) {
+    return resource.data();
   }
 }

@@ -1,25 +1,27 @@
 package io.metastore.spring.config;
 
-import io.metastore.api.KeyValue;
 import io.metastore.api.Metastore;
 import io.metastore.api.PrefixCache;
-import io.metastore.api.RangeResult;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.host.TaskErrors;
 import java.time.Duration;
-import java.util.List;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Thread that passes the keys of an import to a receiver after each change. Changes that arrive
+ * Thread that passes the keys of all imports to a receiver after each change. Changes that arrive
  * while the receiver runs are passed as one. The store may be without a quorum at any time. Only
  * {@link #stop()} ends the thread, and {@link #staleness()} tells why changes do not arrive.
  */
@@ -35,8 +37,9 @@ final class ImportWatch {
   private static final Duration RECEIVER_TIMEOUT = Duration.ofSeconds(30);
 
   private final Metastore store;
-  private final ConfigImport location;
-  private final Consumer<RangeResult> receiver;
+  private final ApplicationImports imports;
+  private final Supplier<Set<String>> prefixes;
+  private final Consumer<KeysAtRevision> receiver;
   // Written by the thread that starts or stops the context.
   private volatile @Nullable Thread thread;
   // Why the store is not followed; null while it is. Written by this thread and the cache's.
@@ -45,9 +48,15 @@ final class ImportWatch {
   private final AtomicReference<@Nullable Long> waitingSince = new AtomicReference<>();
   private final AtomicBoolean blocked = new AtomicBoolean();
 
-  ImportWatch(Metastore store, ConfigImport location, Consumer<RangeResult> receiver) {
+  /** The receiver may change the prefixes, because a document may import further ones. */
+  ImportWatch(
+      Metastore store,
+      ApplicationImports imports,
+      Supplier<Set<String>> prefixes,
+      Consumer<KeysAtRevision> receiver) {
     this.store = store;
-    this.location = location;
+    this.imports = imports;
+    this.prefixes = prefixes;
     this.receiver = receiver;
   }
 
@@ -69,7 +78,7 @@ final class ImportWatch {
       stopping.interrupt();
       try {
         if (!stopping.join(STOP_TIMEOUT)) {
-          LOG.warn("A listener for changes of {} is still running", location);
+          LOG.warn("A listener for changes of {} is still running", imports);
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
@@ -85,7 +94,7 @@ final class ImportWatch {
   Optional<String> staleness() {
     return Optional.ofNullable(outage.get())
         .or(this::blockage)
-        .map(reason -> location + ": " + reason);
+        .map(reason -> imports + ": " + reason);
   }
 
   /** Checks for a receiver that does not return. The blocked thread cannot log that itself. */
@@ -97,16 +106,17 @@ final class ImportWatch {
     }
     String reason = "a bean or a listener has not returned from an earlier change";
     if (!blocked.getAndSet(true)) {
-      LOG.warn("{} keeps its values: {}", location, reason);
+      LOG.warn("{} keeps its values: {}", imports, reason);
     }
     return Optional.of(reason);
   }
 
   private void follow() {
     while (isWanted()) {
-      try (PrefixCache cache = store.cache(location.prefix())) {
-        reportContact();
-        deliverChanges(cache);
+      Map<String, PrefixCache> caches = new HashMap<>();
+      try {
+        prefixes.get().forEach(prefix -> caches.put(prefix, store.cache(prefix)));
+        deliverChanges(caches);
       } catch (RuntimeException | Error e) {
         reportOutage(e instanceof MetastoreException ? e.getMessage() : e.toString());
         // Only stop() ends the loop. An interrupt that stayed would fail each further attempt.
@@ -114,25 +124,37 @@ final class ImportWatch {
         if (isWanted()) {
           LockSupport.parkNanos(PAUSE.toNanos());
         }
+      } finally {
+        caches.values().forEach(PrefixCache::close);
       }
     }
   }
 
   private void reportOutage(@Nullable String reason) {
     if (thread != null && outage.getAndSet(String.valueOf(reason)) == null) {
-      LOG.warn("{} keeps its values until the store answers: {}", location, reason);
+      LOG.warn("{} keeps its values until the store answers: {}", imports, reason);
     }
   }
 
   private void reportContact() {
     if (outage.getAndSet(null) != null) {
-      LOG.info("{} follows the store again", location);
+      LOG.info("{} follows the store again", imports);
     }
   }
 
-  private void deliverChanges(PrefixCache cache) {
+  /** Reports an outage if any cache is out of touch. */
+  private void reportState(Collection<PrefixCache> caches) {
+    caches.stream()
+        .filter(cache -> !cache.isInTouch())
+        .findFirst()
+        .map(cache -> cache.failure().map(Throwable::getMessage).orElse("changes are late"))
+        .ifPresentOrElse(this::reportOutage, this::reportContact);
+  }
+
+  /** Returns when the thread stops, or when other prefixes are needed. */
+  private void deliverChanges(Map<String, PrefixCache> caches) {
     Semaphore changes = new Semaphore(0);
-    cache.addListener(
+    PrefixCache.Listener listener =
         new PrefixCache.Listener() {
           @Override
           public void changed(PrefixCache.Change change) {
@@ -143,24 +165,20 @@ final class ImportWatch {
 
           @Override
           public void contactChanged(boolean inTouch) {
-            if (inTouch) {
-              reportContact();
-            } else {
-              reportOutage(cache.failure().map(Throwable::getMessage).orElse("changes are late"));
-            }
+            reportState(caches.values());
           }
-        });
-    while (isWanted()) {
+        };
+    caches.values().forEach(cache -> cache.addListener(listener));
+    while (isWanted() && caches.keySet().equals(prefixes.get())) {
       try {
         changes.acquire();
         changes.drainPermits();
         waitingSince.set(null);
-        PrefixCache.Snapshot now = cache.snapshot();
-        List<KeyValue> entries = List.copyOf(now.entries().values());
-        receiver.accept(new RangeResult(now.revision(), entries, false, entries.size()));
+        receiver.accept(new KeysAtRevision(store, caches));
+        reportState(caches.values());
       } catch (InterruptedException e) {
         // Only stop() ends the loop, not an interrupt that a listener has left behind.
-        LOG.debug("The thread of {} was interrupted", location);
+        LOG.debug("The thread of {} was interrupted", imports);
       }
     }
   }

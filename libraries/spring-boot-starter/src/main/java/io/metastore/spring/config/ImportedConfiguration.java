@@ -1,29 +1,23 @@
 package io.metastore.spring.config;
 
+import io.metastore.api.KeyValue;
 import io.metastore.api.Metastore;
 import io.metastore.api.RangeResult;
 import io.metastore.spring.logging.LoggerLevels;
 import io.metastore.spring.store.MetastoreProperties;
 import io.metastore.spring.store.SetupException;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.core.env.AbstractEnvironment;
-import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 
 /**
@@ -34,50 +28,68 @@ public final class ImportedConfiguration implements SmartLifecycle {
   private static final Logger LOG = LoggerFactory.getLogger(ImportedConfiguration.class);
 
   private final ConfigurableApplicationContext context;
+  private final ApplicationImports imports;
   private final LoggerLevels levelsBefore;
-  private final List<ImportWatch> watches = new ArrayList<>();
-  private final Map<ConfigImport, LayeredProperties> current = new ConcurrentHashMap<>();
-  private final Map<ConfigImport, String> problems = new ConcurrentHashMap<>();
   private final AtomicLong applied = new AtomicLong();
   private final AtomicLong refused = new AtomicLong();
 
-  /** Lets one import change the application at a time. */
+  /** Lets one thread change the environment and the beans at a time. */
   private final ReentrantLock changing = new ReentrantLock();
 
-  // Guarded by changing: the keys of the imports whose last change was refused.
-  private final Map<ConfigImport, RangeResult> pending = new HashMap<>();
-
+  // Guarded by changing once the context has started: what the environment has now.
+  private List<PropertyLayer> layers = List.of();
+  // Written by the thread that loads, and then by the watch: the warnings that are in the log.
+  private volatile Set<String> warnings = Set.of();
+  // Written by the thread that loads, and then by the watch: the prefixes to follow.
+  private volatile Set<String> prefixes = Set.of();
+  // Written by the watch: why the store's present configuration is refused.
+  private volatile @Nullable String problem;
+  // Written by the thread that loads; null if the application does not follow the store.
+  private volatile @Nullable ImportWatch watch;
   // Written by the thread that starts or stops the context.
   private volatile boolean running;
 
-  /** Creates a configuration without imports. */
-  ImportedConfiguration(ConfigurableApplicationContext context) {
+  private ImportedConfiguration(
+      ConfigurableApplicationContext context, ApplicationImports imports) {
     this.context = context;
+    this.imports = imports;
     this.levelsBefore = LoggerLevels.of(Binder.get(context.getEnvironment()));
   }
 
-  /** Reads the imports, and puts the properties of each behind its mark. */
+  /** Creates a configuration without imports. */
+  static ImportedConfiguration empty(ConfigurableApplicationContext context) {
+    return new ImportedConfiguration(context, new ApplicationImports(List.of(), List.of(), true));
+  }
+
+  /** Reads the imports, and adds their properties to the environment. */
   static ImportedConfiguration load(
       ConfigurableApplicationContext context,
       Metastore store,
-      List<ImportResolver.Mark> marks,
-      MetastoreProperties properties) {
-    ImportedConfiguration loaded = new ImportedConfiguration(context);
-    for (ImportResolver.Mark mark : marks) {
-      ConfigImport location = mark.getSource();
-      RangeResult keys = FirstRead.of(store, location, properties.config().timeout());
-      LayeredProperties read = loaded.read(location, keys);
-      context
-          .getEnvironment()
-          .getPropertySources()
-          .addAfter(mark.getName(), source(location, read));
-      loaded.current.put(location, read);
-      LOG.info("{} has {} properties for this application", location, read.values().size());
-      if (properties.config().refresh()) {
-        loaded.watches.add(new ImportWatch(store, location, now -> loaded.refresh(location, now)));
-      }
+      MetastoreProperties.Config settings) {
+    ApplicationImports imports = ApplicationImports.of(context.getEnvironment());
+    ImportedConfiguration loaded = new ImportedConfiguration(context, imports);
+    ImportedKeys keys = new ImportedKeys(location -> loaded.readFirst(store, location, settings));
+    loaded.layers = loaded.read(keys);
+    new ImportedSources(context, loaded.layers).applyTo(loaded.sources());
+    LOG.info(
+        "{} has {} properties for this application",
+        imports,
+        PropertyLayer.differences(List.of(), loaded.layers).size());
+    if (settings.refresh()) {
+      loaded.watch = new ImportWatch(store, imports, () -> loaded.prefixes, loaded::refresh);
     }
     return loaded;
+  }
+
+  private List<KeyValue> readFirst(
+      Metastore store, ConfigImport location, MetastoreProperties.Config settings) {
+    RangeResult keys = FirstRead.of(store, location, settings.timeout());
+    boolean answered = keys.revision() > 0;
+    if (answered && keys.entries().isEmpty() && location.path().matches("/.+/")) {
+      ConsulKeys.withoutSlash(store, location, imports.names())
+          .forEach(warning -> LOG.warn("{}", printable(warning)));
+    }
+    return keys.entries();
   }
 
   /** Sets the imported log levels, which Boot has not seen when it configured the log. */
@@ -85,101 +97,95 @@ public final class ImportedConfiguration implements SmartLifecycle {
     LoggerLevels.of(Binder.get(prepared.getEnvironment())).replace(levelsBefore, prepared);
   }
 
-  private LayeredProperties read(ConfigImport location, RangeResult keys) {
-    LayeredProperties read =
-        LayeredProperties.of(location, keys.entries(), context.getEnvironment());
-    LayeredProperties former = current.get(location);
-    if (!read.ignored().isEmpty() && (former == null || !former.ignored().equals(read.ignored()))) {
-      LOG.warn(
-          "{} cannot set {}: these are read before the store opens",
-          location,
-          printable(read.ignored()));
+  private MutablePropertySources sources() {
+    return context.getEnvironment().getPropertySources();
+  }
+
+  private List<PropertyLayer> read(ImportedKeys keys) {
+    ConfigDataPass pass = new ConfigDataPass(imports, keys);
+    Set<String> followed = new HashSet<>(prefixes);
+    try {
+      List<PropertyLayer> read = pass.run(context);
+      followed.clear();
+      pass.warnings().stream()
+          .filter(warning -> !warnings.contains(warning))
+          .forEach(warning -> LOG.warn("{}", printable(warning)));
+      warnings = pass.warnings();
+      return read;
+    } finally {
+      // After a failure, a change below any of the former or the new prefixes may be the remedy.
+      followed.addAll(keys.prefixes());
+      prefixes = followed;
     }
-    return read;
   }
 
-  private static MapPropertySource source(ConfigImport location, LayeredProperties properties) {
-    return new OriginTrackedMapPropertySource(location.toString(), properties.values(), true);
+  private void refresh(KeysAtRevision keys) {
+    try {
+      List<PropertyLayer> next = read(new ImportedKeys(keys::read));
+      apply(next, keys.revision());
+    } catch (SetupException e) {
+      if (!e.description().equals(problem)) {
+        problem = e.description();
+        refused.incrementAndGet();
+        LOG.warn("{} keeps its former values. {}", imports, printable(e.getMessage()));
+      }
+    }
   }
 
-  private void refresh(ConfigImport location, RangeResult keys) {
+  private void apply(List<PropertyLayer> next, long revision) {
+    Set<String> changed;
     changing.lock();
     try {
-      long before = applied.get();
-      apply(location, keys);
-      while (applied.get() > before) {
-        // A refused change may have lacked a property that another import has brought now.
-        before = applied.get();
-        Map.copyOf(pending).forEach(this::apply);
+      if (PropertyLayer.areSame(layers, next)) {
+        problem = null;
+        return;
+      }
+      changed = PropertyLayer.differences(layers, next);
+      ImportedSources version = new ImportedSources(context, next);
+      Rebinding rebinding = Rebinding.prepare(context, version.appliedToCopyOf(sources()));
+      version.applyTo(sources());
+      layers = next;
+      problem = null;
+      rebinding.apply();
+    } catch (SetupException e) {
+      throw e;
+    } catch (Exception | Error e) {
+      // Without the message, which may contain a value.
+      problem = "A bean has failed with " + e.getClass().getName() + "; see the log.";
+      LOG.error("A bean has failed at a change of {}, and may have former values", imports, e);
+      return;
+    } finally {
+      changing.unlock();
+    }
+    applied.incrementAndGet();
+    LOG.info("{} has changed: {}", imports, printable(changed));
+    publish(new MetastoreConfigChangedEvent(changed, revision));
+  }
+
+  private void publish(MetastoreConfigChangedEvent event) {
+    try {
+      context.publishEvent(event);
+    } catch (Exception | Error e) {
+      // Checked exceptions too: listeners in other languages throw them.
+      LOG.error("A listener has failed at a change of {}; it gets the next change", imports, e);
+    }
+  }
+
+  /** Decrypts the files and the imports together, after Spring Cloud has read the files again. */
+  public void decryptAgain() {
+    changing.lock();
+    try {
+      if (Decryption.needsSpringCloud(sources(), layers)) {
+        new ImportedSources(context, layers).applyTo(sources());
       }
     } finally {
       changing.unlock();
     }
   }
 
-  private void apply(ConfigImport location, RangeResult keys) {
-    pending.remove(location);
-    try {
-      LayeredProperties next = read(location, keys);
-      MapPropertySource source = source(location, next);
-      Set<String> changed =
-          differences(source(location, Objects.requireNonNull(current.get(location))), source);
-      if (changed.isEmpty()) {
-        current.put(location, next);
-        problems.remove(location);
-        return;
-      }
-      MutablePropertySources sources = context.getEnvironment().getPropertySources();
-      Rebinding rebinding = Rebinding.prepare(context, copyWith(sources, source), changed);
-      sources.replace(source.getName(), source);
-      current.put(location, next);
-      problems.remove(location);
-      rebinding.apply();
-      applied.incrementAndGet();
-      LOG.info("{} has changed: {}", location, printable(changed));
-      publish(location, new MetastoreConfigChangedEvent(changed, keys.revision()));
-    } catch (SetupException e) {
-      pending.put(location, keys);
-      if (!e.description().equals(problems.put(location, e.description()))) {
-        refused.incrementAndGet();
-        LOG.warn("{} keeps its former values. {}", location, printable(e.description()));
-      }
-    } catch (Exception | Error e) {
-      // Without the message, which may contain a value.
-      problems.put(location, "A bean has failed with " + e.getClass().getName() + "; see the log.");
-      LOG.error("A bean has failed at a change of {}, and may have former values", location, e);
-    }
-  }
-
-  private void publish(ConfigImport location, MetastoreConfigChangedEvent event) {
-    try {
-      context.publishEvent(event);
-    } catch (Exception | Error e) {
-      // Checked exceptions too: listeners in other languages throw them.
-      LOG.error("A listener has failed at a change of {}; it gets the next change", location, e);
-    }
-  }
-
-  /** Returns a copy of property sources, in which one is replaced. */
-  private static MutablePropertySources copyWith(
-      MutablePropertySources sources, MapPropertySource replacement) {
-    MutablePropertySources copy = new MutablePropertySources(sources);
-    copy.replace(replacement.getName(), replacement);
-    // Boot's first source is a view of the originals, in which placeholders would find old values.
-    ConfigurationPropertySources.attach(new AbstractEnvironment(copy) {});
-    return copy;
-  }
-
-  private static Set<String> differences(MapPropertySource former, MapPropertySource next) {
-    Set<String> names = new TreeSet<>(former.getSource().keySet());
-    names.addAll(next.getSource().keySet());
-    names.removeIf(name -> Objects.equals(former.getProperty(name), next.getProperty(name)));
-    return names;
-  }
-
   /** Keeps text from the store on its line of the log. */
-  private static String printable(Object text) {
-    return text.toString().replaceAll("\\p{Cc}", "?");
+  private static String printable(@Nullable Object text) {
+    return String.valueOf(text).replaceAll("\\p{Cc}", "?");
   }
 
   /** Returns the number of changes that were applied since the start. */
@@ -194,24 +200,24 @@ public final class ImportedConfiguration implements SmartLifecycle {
 
   /** Returns the reasons why the store's present configuration is refused; empty if it is not. */
   public List<String> problems() {
-    return List.copyOf(problems.values());
+    return Stream.ofNullable(problem).toList();
   }
 
   /** Returns the reasons why imports do not follow the store at present; empty if all do. */
   public List<String> staleness() {
-    return watches.stream().flatMap(watch -> watch.staleness().stream()).toList();
+    return Stream.ofNullable(watch).flatMap(it -> it.staleness().stream()).toList();
   }
 
   @Override
   public void start() {
     running = true;
-    watches.forEach(ImportWatch::start);
+    Stream.ofNullable(watch).forEach(ImportWatch::start);
   }
 
   @Override
   public void stop() {
     running = false;
-    watches.forEach(ImportWatch::stop);
+    Stream.ofNullable(watch).forEach(ImportWatch::stop);
   }
 
   @Override

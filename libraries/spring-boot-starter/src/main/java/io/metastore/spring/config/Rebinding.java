@@ -3,65 +3,54 @@ package io.metastore.spring.config;
 import io.metastore.spring.logging.LoggerLevels;
 import io.metastore.spring.store.SetupException;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.beans.BeanUtils;
-import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.beans.BeansException;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
-import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindException;
-import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
-import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
-import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
-import org.springframework.boot.context.properties.bind.handler.IgnoreTopLevelConverterNotFoundBindHandler;
-import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
-import org.springframework.boot.context.properties.bind.validation.BindValidationException;
-import org.springframework.boot.context.properties.bind.validation.ValidationBindHandler;
-import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
-import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.env.PropertySources;
 import org.springframework.util.ClassUtils;
-import org.springframework.validation.FieldError;
-import org.springframework.validation.Validator;
-import org.springframework.validation.annotation.Validated;
 
 /**
- * Change of the {@code @ConfigurationProperties} beans and the log levels, in two steps. The first
- * step binds and validates new instances, so that a bad value changes nothing. The second step
- * copies the affected properties into the beans; a removed property so returns to its default.
+ * Change of the {@code @ConfigurationProperties} beans and the log levels, in two steps. In the
+ * first step, Boot's binder fills and validates new instances, so a bad value changes nothing. The
+ * second step is a {@link FieldUpdate} of each bean. Used by one thread.
  */
 final class Rebinding {
   private static final Logger LOG = LoggerFactory.getLogger(Rebinding.class);
 
-  /** Name of Boot's bean for Jakarta Validation. */
-  private static final String JAKARTA_VALIDATOR = "defaultValidator";
-
   private final ConfigurableApplicationContext context;
-  private final Binder binder;
-  private final AffectedNames affected;
-  private final List<Runnable> changes = new ArrayList<>();
-  private final List<Runnable> initializations = new ArrayList<>();
+  private final TrialBeans trials;
+  private final TrialBinder former;
+  private final TrialBinder next;
 
-  private Rebinding(ConfigurableApplicationContext context, Binder binder, AffectedNames affected) {
+  /** The end of the first step, which runs only if all beans are valid. */
+  private final List<Runnable> comparisons = new ArrayList<>();
+
+  /** Restores what setters have written outside their instance, such as static fields. */
+  private final List<Runnable> undo = new ArrayList<>();
+
+  private final List<Runnable> changes = new ArrayList<>();
+  private final List<Runnable> restarts = new ArrayList<>();
+
+  private Rebinding(ConfigurableApplicationContext context, PropertySources sources) {
+    Map<String, Object> draws = new HashMap<>();
     this.context = context;
-    this.binder = binder;
-    this.affected = affected;
+    this.trials = new TrialBeans(context.getBeanFactory());
+    this.former = new TrialBinder(context, context.getEnvironment().getPropertySources(), draws);
+    this.next = new TrialBinder(context, sources, draws);
   }
 
   /**
@@ -70,25 +59,19 @@ final class Rebinding {
    * @param sources the property sources after the change
    * @throws SetupException if a new value is invalid; the message has no values
    */
-  static Rebinding prepare(
-      ConfigurableApplicationContext context, PropertySources sources, Collection<String> changed) {
-    ApplicationConversionService conversion = new ApplicationConversionService();
-    ApplicationConversionService.addBeans(
-        conversion, context.getBeanFactory(), ConfigurationPropertiesBinding.VALUE);
-    Binder binder =
-        new Binder(
-            ConfigurationPropertySources.from(sources),
-            new PropertySourcesPlaceholdersResolver(sources),
-            conversion,
-            context.getBeanFactory()::copyRegisteredEditorsTo);
-    Rebinding rebinding = new Rebinding(context, binder, AffectedNames.of(changed, sources));
+  static Rebinding prepare(ConfigurableApplicationContext context, PropertySources sources) {
+    Rebinding rebinding = new Rebinding(context, sources);
     try {
-      LoggerLevels former = LoggerLevels.of(Binder.get(context.getEnvironment()));
-      LoggerLevels levels = LoggerLevels.of(binder);
-      rebinding.changes.add(() -> levels.replace(former, context));
+      LoggerLevels before = LoggerLevels.of(rebinding.former.binder());
+      LoggerLevels levels = LoggerLevels.of(rebinding.next.binder());
+      rebinding.changes.add(() -> levels.replace(before, context));
       ConfigurationPropertiesBean.getAll(context).values().forEach(rebinding::prepare);
-    } catch (BindException e) {
-      throw new SetupException(reason(e, sources), "Correct it in the store.");
+      rebinding.comparisons.forEach(Runnable::run);
+    } catch (RuntimeException e) {
+      rebinding.undo.forEach(Runnable::run);
+      throw e instanceof BindException invalid
+          ? new SetupException(BindFailures.reason(invalid, sources), "Correct it in the store.")
+          : e;
     }
     return rebinding;
   }
@@ -96,110 +79,132 @@ final class Rebinding {
   /** Takes the second step. */
   void apply() {
     changes.forEach(Runnable::run);
-    initializations.forEach(Runnable::run);
+    restarts.forEach(Runnable::run);
   }
 
   private void prepare(ConfigurationPropertiesBean bean) {
-    ConfigurationPropertyName prefix = ConfigurationPropertyName.of(bean.getAnnotation().prefix());
-    if (!affected.touches(prefix)) {
+    ConfigurationPropertyName prefix = prefix(bean);
+    // A scoped proxy is a factory bean, and its target is a bean of its own.
+    if (context.getBeanFactory().isFactoryBean(bean.getName())
+        || former.input(prefix).equals(next.input(prefix))) {
       return;
     }
     Object proxy = Objects.requireNonNull(bean.getInstance());
     Object live = Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(proxy), proxy);
-    Class<?> type = ClassUtils.getUserClass(live);
-    boolean follows = false;
+    boolean singleton = context.isSingleton(bean.getName());
     if (bean.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT) {
-      binder.bindOrCreate(prefix, bean.asBindTarget(), handler(bean, null));
-    } else if (!(live instanceof AutoCloseable)) {
-      // Not for a pool or a client, whose new instance may take resources.
-      if (PropertyCopy.hasPlainConstructor(type)) {
-        Object fresh = BeanUtils.instantiateClass(type);
-        binder.bind(prefix, Bindable.ofInstance(fresh), handler(bean, fresh));
-        if (!isReadOnce(type)) {
-          changes.add(() -> PropertyCopy.copy(fresh, live, prefix, affected));
-          follows = true;
-        }
+      bindNext(bean, bean.asBindTarget());
+    } else {
+      Object after = instantiate(bean, live);
+      boolean follows = singleton && Fields.areWritable(live) && !isReadOnce(live.getClass());
+      Object before = after != null && follows ? instantiate(bean, live) : null;
+      if (before != null && after != null) {
+        prepareUpdate(bean, live, before, after);
+        return;
       }
-      // Only where a copy is not enough, because Boot's binder empties the lists that are in use.
-      boolean needsMore = !follows || CloudRebinding.hasInitializer(type);
-      if (needsMore && !isReadOnce(type) && CloudRebinding.covers(context, bean.getName(), type)) {
-        initializations.add(() -> CloudRebinding.refresh(context, bean.getName(), live));
-        follows = true;
+      if (after != null) {
+        bindNext(bean, target(bean, after));
       }
     }
-    if (!follows) {
-      changes.add(
-          () ->
-              LOG.info("{} keeps its values of '{}' until the next start", type.getName(), prefix));
+    if (singleton) {
+      String type = ClassUtils.getUserClass(live).getName();
+      changes.add(() -> LOG.warn("{} keeps its values of '{}' until the next start", type, prefix));
     }
+  }
+
+  private void prepareUpdate(
+      ConfigurationPropertiesBean bean, Object live, Object before, Object after) {
+    String name = bean.getName();
+    FieldUpdate update = new FieldUpdate(before, after);
+    bindAgain(former, bean, before);
+    undo.add(() -> bindAgain(former, bean, before));
+    bindNext(bean, target(bean, after));
+    Initializers.Plan plan = Initializers.plan(context, name, live.getClass());
+    comparisons.add(
+        () -> {
+          if (plan == Initializers.Plan.TRIAL) {
+            initialize(name, before);
+            initialize(name, after);
+          }
+          if (!update.writes(live, false).isEmpty()) {
+            // An initializer that runs again gets unconverted values, as at the start.
+            update
+                .writes(live, plan == Initializers.Plan.RESTART)
+                .forEach(it -> changes.add(it::run));
+            Runnable setters =
+                () -> List.of(former, next).forEach(binder -> bindAgain(binder, bean, before));
+            changes.add(() -> update.clearCachedValues(live, setters));
+            restarts.add(() -> finish(plan, name, live));
+          }
+        });
+  }
+
+  private void finish(Initializers.Plan plan, String name, Object live) {
+    if (plan == Initializers.Plan.RESTART) {
+      context.getBeanFactory().destroyBean(live);
+      Initializers.run(context, name, live);
+    } else if (plan == Initializers.Plan.SKIP) {
+      LOG.warn(
+          "The bean {} has new values, but is not initialized again until the next start", name);
+    }
+  }
+
+  private void initialize(String name, Object instance) {
+    try {
+      Initializers.run(context, name, instance);
+    } catch (BeansException e) {
+      // Without the message, which may contain a value.
+      throw new SetupException(
+          "The initialization of the bean %s fails with %s."
+              .formatted(name, NestedExceptionUtils.getMostSpecificCause(e).getClass().getName()),
+          "Correct its properties in the store.");
+    }
+  }
+
+  /** Returns a new instance of a bean; null if there can be none. */
+  @SuppressWarnings("ReferenceEquality") // a new instance may equal the bean
+  private @Nullable Object instantiate(ConfigurationPropertiesBean bean, Object live) {
+    if (live instanceof AutoCloseable) {
+      // A second pool or client may take resources.
+      return null;
+    }
+    try {
+      Object instance = trials.instantiate(bean.getName());
+      return instance != live && instance.getClass() == live.getClass() ? instance : null;
+    } catch (BeansException e) {
+      LOG.warn("The bean {} cannot be created again to try new values", bean.getName(), e);
+      return null;
+    }
+  }
+
+  private void bindNext(ConfigurationPropertiesBean bean, Bindable<?> target) {
+    next.bind(prefix(bean), target, BindChecks.strict(context, bean, target));
+  }
+
+  private void bindAgain(TrialBinder binder, ConfigurationPropertiesBean bean, Object instance) {
+    binder.bind(prefix(bean), target(bean, instance), BindChecks.lenient(context));
+  }
+
+  private static Bindable<?> target(ConfigurationPropertiesBean bean, Object instance) {
+    Bindable<?> declared = bean.asBindTarget();
+    // The declared type has the type arguments, but it may be the class of a proxy.
+    ResolvableType type =
+        declared.getType().toClass().isInstance(instance)
+            ? declared.getType()
+            : ResolvableType.forClass(instance.getClass());
+    return Bindable.of(type)
+        .withExistingValue(instance)
+        .withAnnotations(declared.getAnnotations())
+        .withBindMethod(BindMethod.JAVA_BEAN);
+  }
+
+  private static ConfigurationPropertyName prefix(ConfigurationPropertiesBean bean) {
+    return ConfigurationPropertyName.of(bean.getAnnotation().prefix());
   }
 
   /** Of Spring's own libraries, only Spring Cloud expects its properties to change. */
   private static boolean isReadOnce(Class<?> type) {
     return type.getName().startsWith("org.springframework.")
         && !type.getName().startsWith("org.springframework.cloud.");
-  }
-
-  /** Returns the checks that Boot makes at the start. */
-  private BindHandler handler(ConfigurationPropertiesBean bean, @Nullable Object fresh) {
-    ConfigurationProperties annotation = bean.getAnnotation();
-    BindHandler handler = new IgnoreTopLevelConverterNotFoundBindHandler();
-    if (annotation.ignoreInvalidFields()) {
-      handler = new IgnoreErrorsBindHandler(handler);
-    }
-    if (!annotation.ignoreUnknownFields()) {
-      handler = new NoUnboundElementsBindHandler(handler, new UnboundElementsSourceFilter());
-    }
-    List<Validator> validators = new ArrayList<>();
-    addBean(EnableConfigurationProperties.VALIDATOR_BEAN_NAME, validators);
-    if (bean.asBindTarget().getAnnotation(Validated.class) != null) {
-      addBean(JAKARTA_VALIDATOR, validators);
-    }
-    if (fresh instanceof Validator own) {
-      validators.add(own);
-    }
-    return new ValidationBindHandler(handler, validators.toArray(Validator[]::new));
-  }
-
-  private void addBean(String name, List<Validator> validators) {
-    if (context.containsBean(name) && context.getBean(name) instanceof Validator validator) {
-      validators.add(validator);
-    }
-  }
-
-  private static String reason(BindException failure, PropertySources sources) {
-    List<String> reasons = new ArrayList<>();
-    switch (NestedExceptionUtils.getMostSpecificCause(failure)) {
-      case BindValidationException invalid ->
-          invalid
-              .getValidationErrors()
-              .forEach(
-                  error ->
-                      reasons.add(
-                          error.getObjectName()
-                              + (error instanceof FieldError field ? "." + field.getField() : "")
-                              + " is invalid: "
-                              + Objects.toString(error.getDefaultMessage(), error.getCode())));
-      case UnboundConfigurationPropertiesException unbound ->
-          unbound.getUnboundProperties().forEach(it -> reasons.add(it.getName() + " is unknown"));
-      default ->
-          reasons.add(
-              failure.getName()
-                  + origin(failure.getName(), sources)
-                  + " is not a valid "
-                  + failure.getTarget().getType());
-    }
-    return String.join("; ", reasons) + ".";
-  }
-
-  /** Finds the origin of a property, which the validating handler removes from the failure. */
-  private static String origin(ConfigurationPropertyName name, PropertySources sources) {
-    for (ConfigurationPropertySource source : ConfigurationPropertySources.from(sources)) {
-      ConfigurationProperty property = source.getConfigurationProperty(name);
-      if (property != null) {
-        return " (" + property.getOrigin() + ")";
-      }
-    }
-    return "";
   }
 }

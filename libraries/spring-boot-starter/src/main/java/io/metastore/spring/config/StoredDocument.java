@@ -2,61 +2,84 @@ package io.metastore.spring.config;
 
 import io.metastore.api.KeyValue;
 import io.metastore.spring.store.SetupException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import org.springframework.boot.cloud.CloudPlatform;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;
-import org.springframework.core.env.Environment;
-import org.springframework.core.env.MapPropertySource;
-import org.springframework.core.env.Profiles;
+import org.springframework.boot.origin.Origin;
+import org.springframework.boot.origin.OriginTrackedValue;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.Resource;
+import org.springframework.util.FileCopyUtils;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.reader.UnicodeReader;
 
-/** Reader of a key whose value is YAML or a properties file. Boot's own parsers do the work. */
+/** Reader of YAML, properties files and single properties in keys. Boot's parsers do the work. */
 final class StoredDocument {
   /** A character beyond ASCII, with or without a backslash; or any other escape sequence. */
   private static final Pattern BEYOND_ASCII = Pattern.compile("\\\\?(\\P{ASCII})|\\\\\\\\");
 
-  private static final String BYTE_ORDER_MARK = "\uFEFF";
+  private record KeyOrigin(String key) implements Origin {
+    @Override
+    public String toString() {
+      return ConfigImport.SCHEME + key;
+    }
+  }
 
   private StoredDocument() {}
 
   /**
-   * Returns the properties of each part of the document that is active. A later part overrides an
-   * earlier one.
+   * Returns the parts of a document, active or not. A later part overrides an earlier one.
    *
    * @throws SetupException if the document is malformed; the message does not quote it
    */
-  static List<Map<String, Object>> read(KeyValue entry, Environment environment) {
+  static List<PropertySource<?>> parts(KeyValue entry) {
     String text = text(entry);
-    List<Map<String, Object>> parts = new ArrayList<>();
-    for (PropertySource<?> part : parse(entry, text)) {
+    List<PropertySource<?>> parts = parse(entry, text);
+    for (PropertySource<?> part : parts) {
       // Boot gives this name to YAML that is only a text or a list.
       if ((part.containsProperty("document") || part.containsProperty("document[0]"))
-          && !text.contains("document:")) {
+          && !text.contains("document")) {
         throw malformed(entry, "it has no lines of the form 'name: value'");
-      }
-      if (isActive(entry, part, environment)) {
-        parts.add(((MapPropertySource) part).getSource());
       }
     }
     return parts;
   }
 
+  /** Returns the keys of a folder as one document, in which each key is a property. */
+  static PropertySource<?> ofSingleKeys(String folder, List<KeyValue> entries) {
+    Map<String, Object> values = new LinkedHashMap<>();
+    for (KeyValue entry : entries) {
+      String key = entry.keyText();
+      if (!key.endsWith("/")) {
+        // A slash within brackets is part of the key of a map.
+        values.put(
+            key.substring(folder.length()).replaceAll("/(?![^\\[\\]]*+\\])", "."),
+            OriginTrackedValue.of(withoutBlankLines(text(entry)), new KeyOrigin(key)));
+      }
+    }
+    return new OriginTrackedMapPropertySource(ConfigImport.SCHEME + folder, values, true);
+  }
+
+  /** A single line from a file or a pipe has line ends around it. Longer texts stay as they are. */
+  private static String withoutBlankLines(String text) {
+    List<String> filled = text.lines().filter(line -> !line.isBlank()).toList();
+    return switch (filled.size()) {
+      case 0 -> text.lines().findFirst().orElse("");
+      case 1 -> filled.getFirst();
+      default -> text;
+    };
+  }
+
   private static List<PropertySource<?>> parse(KeyValue entry, String text) {
-    String name = entry.keyText();
+    String name = ConfigImport.SCHEME + entry.keyText();
     try {
       return name.endsWith(".properties")
           ? new PropertiesPropertySourceLoader().load(name, resource(name, escaped(text)))
@@ -90,49 +113,26 @@ final class StoredDocument {
                         "", found.group(1).chars().mapToObj("\\\\u%04x"::formatted).toList()));
   }
 
-  private static Resource resource(String key, String text) {
+  private static Resource resource(String name, String text) {
     return new ByteArrayResource(text.getBytes(StandardCharsets.UTF_8)) {
       @Override
       public String getDescription() {
-        return ConfigImport.SCHEME + key;
+        return name;
       }
     };
   }
 
-  private static boolean isActive(KeyValue entry, PropertySource<?> part, Environment environment) {
-    Binder binder = new Binder(ConfigurationPropertySources.from(List.of(part)));
+  /** Decodes a value with the reader that Boot uses for YAML files. */
+  private static String text(KeyValue entry) {
     try {
-      String[] profiles =
-          binder
-              .bind("spring.config.activate.on-profile", String[].class)
-              .orElseGet(() -> new String[0]);
-      return (profiles.length == 0 || environment.acceptsProfiles(Profiles.of(profiles)))
-          && binder
-              .bind("spring.config.activate.on-cloud-platform", CloudPlatform.class)
-              .map(platform -> platform.isActive(environment))
-              .orElse(true);
-    } catch (RuntimeException e) {
-      throw malformed(entry, "spring.config.activate is invalid: " + e.getMessage());
-    }
-  }
-
-  /**
-   * Decodes a value: UTF-8, or UTF-16 with a byte order mark.
-   *
-   * @throws SetupException if it is neither
-   */
-  static String text(KeyValue entry) {
-    ByteBuffer bytes = entry.value().asByteBuffer();
-    char first = bytes.remaining() < 2 ? 0 : bytes.getChar(0);
-    Charset charset =
-        first == 0xFEFF || first == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
-    try {
-      String text = charset.newDecoder().decode(bytes).toString();
+      String text =
+          FileCopyUtils.copyToString(
+              new UnicodeReader(new ByteArrayInputStream(entry.value().toByteArray())));
       if (text.indexOf(0) >= 0) {
         throw malformed(entry, "it has zero bytes, so it is not text in UTF-8");
       }
-      return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
-    } catch (CharacterCodingException e) {
+      return text;
+    } catch (IOException e) {
       throw malformed(entry, "it is not text in UTF-8");
     }
   }

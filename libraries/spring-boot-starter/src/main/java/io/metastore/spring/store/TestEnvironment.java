@@ -18,6 +18,7 @@ import org.springframework.core.env.MapPropertySource;
  */
 public final class TestEnvironment {
   private static final String MARK = "MetaStore in a test";
+  private static final String OWN_STORE_MARK = "MetaStore of a test class";
   private static final String MEMBERS = "metastore.embedded.cluster.members";
 
   /** Properties that list where to find a running cluster. */
@@ -43,6 +44,17 @@ public final class TestEnvironment {
   /** Marks the environment of a context that has not been refreshed yet as that of a test. */
   public static void mark(ConfigurableEnvironment environment) {
     environment.getPropertySources().addLast(new MapPropertySource(MARK, Map.of()));
+  }
+
+  /** Marks the environment of a test whose class has a store of its own. */
+  public static void markOwnStore(ConfigurableEnvironment environment) {
+    environment.getPropertySources().addLast(new MapPropertySource(OWN_STORE_MARK, Map.of()));
+  }
+
+  /** Returns true for a test that gets a new, empty store instead of the configured one. */
+  public static boolean hasOwnStore(ConfigurableEnvironment environment) {
+    return environment.getPropertySources().contains(OWN_STORE_MARK)
+        || replacesCluster(environment);
   }
 
   static boolean isMarked(ConfigurableEnvironment environment) {

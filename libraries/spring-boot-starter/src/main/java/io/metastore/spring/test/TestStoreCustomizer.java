@@ -3,6 +3,7 @@ package io.metastore.spring.test;
 import io.metastore.api.Metastore;
 import io.metastore.junit.ClassStore;
 import io.metastore.spring.store.EarlyStore;
+import io.metastore.spring.store.TestEnvironment;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -19,6 +20,7 @@ record TestStoreCustomizer(ClassStore owner) implements ContextCustomizer {
       ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
     Metastore store = owner.store().client();
     new EarlyStore(store).register(context);
+    TestEnvironment.markOwnStore(context.getEnvironment());
     context.addBeanFactoryPostProcessor(beans -> replace(beans, store));
   }
 

@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.metastore.api.Metastore;
 import io.metastore.spring.Applications;
+import io.metastore.spring.config.ImportedConfiguration;
 import io.metastore.testkit.Await;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
@@ -16,16 +19,20 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClientsProperties;
+import org.springframework.cloud.context.encrypt.EncryptorFactory;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.env.Environment;
 
 /** Changes of the imported configuration in applications with Spring Cloud. */
 @Tag("examples")
@@ -33,8 +40,8 @@ final class CloudRefreshIT {
   private static final String IMPORT = "spring.config.import=metastore:";
   private static final String DOCUMENT = "/config/application.properties";
 
-  /** Properties that note their title at each initialization. */
-  static class Shop implements InitializingBean {
+  /** Properties that hold a resource, and note their title at each initialization. */
+  static class Shop implements InitializingBean, DisposableBean {
     final Queue<String> titles = new ConcurrentLinkedQueue<>();
     private volatile String title = "default";
 
@@ -46,6 +53,9 @@ final class CloudRefreshIT {
     public void afterPropertiesSet() {
       titles.add(title);
     }
+
+    @Override
+    public void destroy() {}
   }
 
   static class Pool extends Shop implements AutoCloseable {
@@ -66,7 +76,7 @@ final class CloudRefreshIT {
     }
   }
 
-  /** Properties that cannot be copied, and that nothing would initialize again. */
+  /** Properties that nothing would initialize again. */
   static class Gates extends Doors implements DisposableBean {
     private final Queue<Object> events;
 
@@ -161,6 +171,32 @@ final class CloudRefreshIT {
       Await.until("the fifth refresh", () -> events.contains("scope"));
       assertEquals(List.of("thief"), context.getBean(Gates.class).getBanned());
       assertFalse(events.contains("destroyed"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void storedValueOverridesAnEncryptedOneAlsoAfterSpringCloudsOwnRefresh(
+      boolean bootstrap, @TempDir Path folder) throws IOException {
+    String cipher = "{cipher}" + new EncryptorFactory().create("key").encrypt("secret");
+    Files.writeString(
+        folder.resolve("own.properties"),
+        String.join("\n", IMPORT, "shop.title=" + cipher, "packaged=" + cipher));
+    try (var context =
+        Applications.run(
+            Application.class,
+            "spring.config.import=file:" + folder.resolve("own.properties"),
+            "metastore.embedded.storage=memory",
+            "metastore.request-timeout=60s",
+            "encrypt.key=key",
+            "spring.cloud.bootstrap.enabled=" + bootstrap)) {
+      Environment environment = context.getEnvironment();
+      context.getBean(Metastore.class).put(DOCUMENT, "shop.title=newer\nstored=" + cipher);
+      Await.until("the change", () -> context.getBean(ImportedConfiguration.class).applied() > 0);
+      context.getBean(ContextRefresher.class).refresh();
+      assertEquals("newer", context.getBean("shop", Shop.class).title);
+      assertEquals("secret", environment.getProperty("stored"));
+      assertEquals("secret", environment.getProperty("packaged"));
     }
   }
 

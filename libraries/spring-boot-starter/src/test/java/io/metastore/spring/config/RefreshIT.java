@@ -39,7 +39,8 @@ final class RefreshIT {
     private final Map<String, Integer> prices = new ConcurrentHashMap<>();
     private volatile String title = "default";
 
-    @Min(1) private volatile int size = 1;
+    @Min(1)
+    private volatile int size = 1;
 
     Map<String, Integer> getPrices() {
       return prices;
@@ -154,7 +155,7 @@ final class RefreshIT {
     Await.answer("a put", () -> store.put("/c/application/shop.title", "${host.${the-zone}:none}"));
     store.put("/c/application/theZone", "east");
     store.put("/c/application/host.east", "first");
-    try (ConfigurableApplicationContext context = start(test, "/c/,metastore:/d/")) {
+    try (ConfigurableApplicationContext context = start(test, "/c/,optional:metastore:/d/")) {
       Shop shop = context.getBean(Shop.class);
       Application events = context.getBean(Application.class);
       for (List<String> step :

@@ -24,10 +24,14 @@ import org.springframework.context.ConfigurableApplicationContext;
 final class ContextPerClassIT {
   private static final Queue<ConfigurableApplicationContext> SEEN = new ConcurrentLinkedQueue<>();
 
-  // The endpoint is malformed, so the test fails if anything uses it.
+  // The endpoint is malformed, so the test fails if anything uses it. The fresh store cannot have
+  // the second import, although the application requires it.
   @SpringBootTest(
       classes = Applications.Small.class,
-      properties = {"spring.config.import=metastore:", "metastore.remote.endpoints=production"})
+      properties = {
+        "spring.config.import=metastore:,metastore:/shared/db.yaml",
+        "metastore.remote.endpoints=production"
+      })
   @MetastoreTest
   abstract static class Base {
     @Autowired ConfigurableApplicationContext context;

@@ -1,0 +1,48 @@
+package io.metastore.spring.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import com.ulisesbocchio.jasyptspringboot.annotation.EnableEncryptableProperties;
+import io.metastore.api.Metastore;
+import io.metastore.spring.Applications;
+import io.metastore.spring.config.ImportsIT.Database;
+import io.metastore.spring.store.EarlyStore;
+import io.metastore.testkit.Await;
+import org.jasypt.encryption.StringEncryptor;
+import org.junit.jupiter.api.Test;
+
+/** Values that Jasypt decrypts. Jasypt does not run on Boot 4.2. */
+final class JasyptIT {
+  private static final String PASSWORD = "/config/application/db.password";
+
+  @EnableEncryptableProperties
+  static class Application extends ImportsIT.Application {}
+
+  @Test
+  void valuesOfAChangeAreDecryptedAndADamagedOneIsRefused() {
+    try (var context =
+        Applications.run(
+            Application.class,
+            "spring.config.import=metastore:",
+            "metastore.embedded.storage=memory",
+            "jasypt.encryptor.password=key")) {
+      Metastore store = EarlyStore.of(context).orElseThrow();
+      ImportedConfiguration imports = context.getBean(ImportedConfiguration.class);
+      Database database = context.getBean(Database.class);
+      store.put(PASSWORD, "ENC(" + context.getBean(StringEncryptor.class).encrypt("secret") + ")");
+      Await.until("the password", () -> imports.applied() == 1);
+      assertEquals("secret", database.password);
+      store.put("/config/application/other", "1");
+      Await.until("another change", () -> imports.applied() == 2);
+      assertEquals("secret", context.getEnvironment().getProperty("db.password"));
+
+      store.put(PASSWORD, "ENC(damaged)");
+      Await.until("a problem", () -> !imports.problems().isEmpty());
+      String problem = imports.problems().getFirst();
+      assertEquals("db.password", problem.substring(0, problem.indexOf(' ')));
+      assertFalse(problem.contains("damaged"), problem);
+      assertEquals("secret", database.password);
+    }
+  }
+}

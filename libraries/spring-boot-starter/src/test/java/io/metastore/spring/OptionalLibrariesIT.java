@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Metastore;
 import io.metastore.spring.shedlock.MetastoreLockProvider;
+import io.metastore.testkit.Await;
 import java.io.File;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -35,6 +36,8 @@ final class OptionalLibrariesIT {
               Application.class,
               "metastore.embedded.storage=memory",
               "spring.config.import=metastore:")) {
+        context.getBean(Metastore.class).put("/config/application/title", "changed");
+        Await.until("a change", () -> context.getEnvironment().containsProperty("title"));
         return Stream.of(context.getBeanDefinitionNames()).toList()
             + " "
             + context.getEnvironment().getPropertySources();
@@ -56,12 +59,19 @@ final class OptionalLibrariesIT {
   }
 
   @Test
-  void applicationWithoutSpringCloudAndShedLockGetsNothingOfThem() throws Exception {
+  void applicationWithoutSpringCloudShedLockAndJacksonGetsNothingOfThem() throws Exception {
     String full = new Application().call();
-    String bare = callWithout("spring-cloud|shedlock", Application.class);
+    String bare =
+        callWithout(
+            "spring-cloud|spring-security|shedlock|jackson-data|spring-boot-jackson",
+            Application.class);
     assertTrue(bare.contains(" metastore,"), bare);
     for (String part :
-        List.of("io.metastore.spring.cloud", "metastoreLockProvider", "MetaStore's discovery")) {
+        List.of(
+            "io.metastore.spring.cloud",
+            "Codecs,",
+            "metastoreLockProvider",
+            "MetaStore's discovery")) {
       assertTrue(full.contains(part), part);
       assertFalse(bare.contains(part), part);
     }

@@ -1,17 +1,16 @@
 package io.metastore.app.rest;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.collect.Lists;
 import io.metastore.app.grpc.stub.OverviewGrpc;
+import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.MemberReport;
 import io.metastore.core.message.OverviewRequest;
-import io.metastore.core.message.StatusResponse;
-import io.metastore.protocol.text.JsonText;
 import io.metastore.tools.health.ClusterFindings;
 import io.metastore.tools.health.Finding;
 import io.metastore.tools.health.MemberState;
 import io.metastore.tools.health.ObservedCluster;
-import java.io.IOException;
+import io.metastore.tools.terminal.OutputRow;
 import java.util.List;
 import java.util.Locale;
 
@@ -25,93 +24,83 @@ final class ClusterResource {
     request.answer(
         OverviewGrpc.getClusterMethod(),
         OverviewRequest.getDefaultInstance(),
-        cluster -> ResponseJson.object(json -> write(json, cluster)));
+        cluster -> ResponseJson.object(row(cluster)));
   }
 
-  private static void write(JsonGenerator json, ClusterReport report) throws IOException {
+  private static OutputRow row(ClusterReport report) {
     ObservedCluster cluster = ObservedCluster.of(report);
     ClusterFindings findings = new ClusterFindings(cluster, false, List.of());
-    json.writeStringField("reporter", ResponseJson.id(cluster.reporter()));
-    json.writeStringField("health", findings.level().name().toLowerCase(Locale.ROOT));
-    ResponseJson.objects(
-        json,
-        "problems",
-        findings.all(),
-        (out, problem) -> {
-          out.writeStringField("severity", problem.isCritical() ? "critical" : "warning");
-          texts(out, problem);
-        });
-    ResponseJson.objects(json, "notes", findings.notes(), ClusterResource::texts);
-    ResponseJson.objects(
-        json,
-        "alarms",
-        cluster.alarms(),
-        (out, alarm) -> {
-          out.writeStringField("id", ResponseJson.id(alarm.getMemberID()));
-          out.writeStringField("type", alarm.getAlarm().name());
-        });
-    ResponseJson.objects(
-        json, "members", cluster.members(), (out, member) -> member(out, member, findings));
+    return new OutputRow()
+        .with("reporter", ResponseJson.id(cluster.reporter()))
+        .with("health", findings.level().name().toLowerCase(Locale.ROOT))
+        .with("problems", Lists.transform(findings.all(), ClusterResource::problem))
+        .with("notes", Lists.transform(findings.notes(), note -> texts(new OutputRow(), note)))
+        .with("alarms", Lists.transform(cluster.alarms(), ClusterResource::alarm))
+        .with("members", Lists.transform(cluster.members(), member -> member(member, findings)));
   }
 
-  private static void texts(JsonGenerator json, Finding finding) throws IOException {
-    json.writeStringField("summary", finding.diagnosis().cause());
-    json.writeStringField("remedy", finding.diagnosis().remedy());
+  private static OutputRow problem(Finding problem) {
+    String severity = problem.isCritical() ? "critical" : "warning";
+    return texts(new OutputRow().with("severity", severity), problem);
   }
 
-  private static void member(JsonGenerator json, MemberState member, ClusterFindings findings)
-      throws IOException {
-    json.writeStringField("id", ResponseJson.id(member.member().getID()));
-    json.writeStringField("name", member.member().getName());
-    JsonText.writeStrings(json, "client_urls", member.member().getClientURLsList());
-    json.writeStringField("role", findings.role(member));
-    json.writeStringField("health", findings.health(member));
-    JsonText.writeStrings(json, "findings", findings.labels(member));
+  private static OutputRow texts(OutputRow row, Finding finding) {
+    return row.with("summary", finding.diagnosis().cause())
+        .with("remedy", finding.diagnosis().remedy());
+  }
+
+  private static OutputRow alarm(AlarmMember alarm) {
+    return new OutputRow()
+        .with("id", ResponseJson.id(alarm.getMemberID()))
+        .with("type", alarm.getAlarm().name());
+  }
+
+  private static OutputRow member(MemberState member, ClusterFindings findings) {
+    OutputRow row =
+        new OutputRow()
+            .with("id", ResponseJson.id(member.member().getID()))
+            .with("name", member.member().getName())
+            .with("client_urls", member.member().getClientURLsList())
+            .with("role", findings.role(member))
+            .with("health", findings.health(member))
+            .with("findings", findings.labels(member));
     if (!member.entry().hasReport()) {
-      return;
+      return row;
     }
     MemberReport report = member.report();
-    StatusResponse status = report.getStatus();
-    json.writeStringField("version", report.getVersion());
-    json.writeNumberField("lag", member.lag());
-    json.writeNumberField("revision", status.getHeader().getRevision());
-    json.writeNumberField("store_bytes", status.getDbSize());
-    ResponseJson.objects(
-        json,
-        "disks",
-        report.getDisksList(),
-        (out, disk) -> {
-          out.writeStringField("name", disk.getName());
-          out.writeNumberField("free_bytes", disk.getFreeBytes());
-        });
-    ResponseJson.objects(
-        json,
-        "certificates",
-        report.getCertificatesList(),
-        (out, certificate) -> {
-          out.writeStringField("for", certificate.getPurpose());
-          out.writeNumberField("seconds_left", certificate.getSecondsLeft());
-        });
+    row.with("version", report.getVersion())
+        .with("lag", member.lag())
+        .with("revision", report.getStatus().getHeader().getRevision())
+        .with("store_bytes", report.getStatus().getDbSize())
+        .with("disks", Lists.transform(report.getDisksList(), ClusterResource::disk))
+        .with(
+            "certificates", Lists.transform(report.getCertificatesList(), ClusterResource::expiry));
     if (report.hasSnapshots() && report.getSnapshots().getAgeSeconds() >= 0) {
-      json.writeNumberField("snapshot_age_seconds", report.getSnapshots().getAgeSeconds());
+      row.with("snapshot_age_seconds", report.getSnapshots().getAgeSeconds());
     }
     if (report.hasArchive() && report.getArchive().getAgeSeconds() >= 0) {
-      json.writeNumberField("archive_age_seconds", report.getArchive().getAgeSeconds());
+      row.with("archive_age_seconds", report.getArchive().getAgeSeconds());
     }
-    if (report.hasActivity()) {
-      activity(json, report.getActivity());
-    }
+    return row.with("activity", report.hasActivity() ? activity(report.getActivity()) : null);
   }
 
-  private static void activity(JsonGenerator json, MemberReport.Activity activity)
-      throws IOException {
-    json.writeObjectFieldStart("activity");
-    json.writeNumberField("reads", activity.getReads());
-    json.writeNumberField("writes", activity.getWrites());
-    json.writeNumberField("syncs", activity.getSyncs());
-    json.writeNumberField("sync_micros", activity.getSyncMicros());
-    json.writeNumberField("read_waits", activity.getReadWaits());
-    json.writeNumberField("read_wait_micros", activity.getReadWaitMicros());
-    json.writeEndObject();
+  private static OutputRow disk(MemberReport.Disk disk) {
+    return new OutputRow().with("name", disk.getName()).with("free_bytes", disk.getFreeBytes());
+  }
+
+  private static OutputRow expiry(MemberReport.Certificate certificate) {
+    return new OutputRow()
+        .with("for", certificate.getPurpose())
+        .with("seconds_left", certificate.getSecondsLeft());
+  }
+
+  private static OutputRow activity(MemberReport.Activity activity) {
+    return new OutputRow()
+        .with("reads", activity.getReads())
+        .with("writes", activity.getWrites())
+        .with("syncs", activity.getSyncs())
+        .with("sync_micros", activity.getSyncMicros())
+        .with("read_waits", activity.getReadWaits())
+        .with("read_wait_micros", activity.getReadWaitMicros());
   }
 }

@@ -1,6 +1,6 @@
 package io.metastore.app.rest;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.collect.Lists;
 import io.metastore.api.Bytes;
 import io.metastore.api.KeyValue;
 import io.metastore.api.Keys;
@@ -8,7 +8,7 @@ import io.metastore.api.Range;
 import io.metastore.app.http.HttpReply;
 import io.metastore.protocol.history.KeyDifference;
 import io.metastore.tools.lines.LineHunk;
-import java.io.IOException;
+import io.metastore.tools.terminal.OutputRow;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -53,46 +53,39 @@ final class DiffResource {
     Optional<List<LineHunk>> hunks =
         LineHunk.between(before.map(KeyValue::value).orElse(Bytes.EMPTY), after);
     return ResponseJson.object(
-        json -> {
-          json.writeNumberField("mod_revision", before.map(KeyValue::modRevision).orElse(0L));
-          json.writeBooleanField("complete", hunks.isPresent());
-          ResponseJson.objects(json, "hunks", hunks.orElse(List.of()), DiffResource::write);
-        });
+        new OutputRow()
+            .with("mod_revision", before.map(KeyValue::modRevision).orElse(0L))
+            .with("complete", hunks.isPresent())
+            .with("hunks", Lists.transform(hunks.orElse(List.of()), DiffResource::hunk)));
   }
 
-  private static void write(JsonGenerator json, LineHunk hunk) throws IOException {
-    json.writeNumberField("before_line", hunk.beforeLine());
-    json.writeNumberField("after_line", hunk.afterLine());
-    ResponseJson.objects(
-        json,
-        "lines",
-        hunk.lines(),
-        (out, line) -> {
-          out.writeStringField("sign", String.valueOf(line.sign()));
-          ResponseJson.bytes(out, "text", line.text());
-        });
+  private static OutputRow hunk(LineHunk hunk) {
+    return new OutputRow()
+        .with("before_line", hunk.beforeLine())
+        .with("after_line", hunk.afterLine())
+        .with("lines", Lists.transform(hunk.lines(), DiffResource::line));
   }
 
-  /** Key that differs, without its values. */
-  private record Differing(Bytes key, KeyDifference.Kind kind) {}
+  private static OutputRow line(LineHunk.Line line) {
+    return new OutputRow().with("sign", line.sign()).with("text", line.text());
+  }
+
+  /** Returns a key that differs, without its values. */
+  private static OutputRow key(CallerStore store, KeyDifference difference) {
+    return new OutputRow()
+        .with("key", store.keep(difference.key()))
+        .with("kind", difference.kind().name().toLowerCase(Locale.ROOT));
+  }
 
   private static HttpReply keys(CallerStore store, Keys keys, long from, long to, int limit) {
-    List<Differing> found =
+    List<OutputRow> found =
         KeyDifference.between(store.typed(), keys, from, to)
-            .map(difference -> new Differing(store.keep(difference.key()), difference.kind()))
+            .map(difference -> key(store, difference))
             .limit(limit + 1L)
             .toList();
     return ResponseJson.object(
-        json -> {
-          json.writeBooleanField("complete", found.size() <= limit);
-          ResponseJson.objects(
-              json,
-              "keys",
-              found.subList(0, Math.min(limit, found.size())),
-              (out, each) -> {
-                ResponseJson.bytes(out, "key", each.key());
-                out.writeStringField("kind", each.kind().name().toLowerCase(Locale.ROOT));
-              });
-        });
+        new OutputRow()
+            .with("complete", found.size() <= limit)
+            .with("keys", found.subList(0, Math.min(limit, found.size()))));
   }
 }

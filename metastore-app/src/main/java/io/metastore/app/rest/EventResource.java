@@ -1,12 +1,12 @@
 package io.metastore.app.rest;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.collect.Lists;
 import io.metastore.app.grpc.stub.OverviewGrpc;
 import io.metastore.protocol.history.TypedTime;
 import io.metastore.tools.health.ClusterEvents;
-import java.io.IOException;
+import io.metastore.tools.health.ReportJson;
+import io.metastore.tools.terminal.OutputRow;
 import java.time.Instant;
-import java.util.Map;
 
 /** Resource {@code /events}: the recent events of all members that answer. */
 final class EventResource {
@@ -21,32 +21,16 @@ final class EventResource {
     request.answer(
         OverviewGrpc.getClusterMethod(),
         ClusterEvents.request(limit),
-        report -> ResponseJson.object(json -> write(json, ClusterEvents.of(report, since, limit))));
+        report -> ResponseJson.object(row(ClusterEvents.of(report, since, limit))));
   }
 
-  private static void write(JsonGenerator json, ClusterEvents merged) throws IOException {
-    ResponseJson.objects(json, "events", merged.events(), EventResource::event);
-    json.writeBooleanField("more", merged.more());
-    ResponseJson.objects(
-        json,
-        "missing",
-        merged.missing(),
-        (out, gap) -> {
-          out.writeStringField("member", gap.member());
-          out.writeStringField("reason", gap.reason());
-        });
-  }
-
-  private static void event(JsonGenerator json, ClusterEvents.Event event) throws IOException {
-    json.writeStringField("time", event.time().toString());
-    json.writeStringField("member", event.member());
-    json.writeStringField("severity", event.severity());
-    json.writeStringField("description", event.description());
-    json.writeStringField("reason", event.reason());
-    json.writeObjectFieldStart("details");
-    for (Map.Entry<String, String> detail : event.details().entrySet()) {
-      json.writeStringField(detail.getKey(), detail.getValue());
-    }
-    json.writeEndObject();
+  private static OutputRow row(ClusterEvents merged) {
+    return new OutputRow()
+        .with("events", Lists.transform(merged.events(), ReportJson::event))
+        .with("more", merged.more())
+        .with(
+            "missing",
+            Lists.transform(
+                merged.missing(), gap -> ReportJson.missing(gap.member(), gap.reason())));
   }
 }

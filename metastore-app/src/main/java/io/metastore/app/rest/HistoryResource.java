@@ -1,16 +1,17 @@
 package io.metastore.app.rest;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.collect.Lists;
 import io.metastore.api.Bytes;
-import io.metastore.api.KeyValue;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.RevisionOrigin;
+import io.metastore.app.http.HttpReply;
 import io.metastore.protocol.history.KeyHistory;
 import io.metastore.protocol.history.OriginFilter;
 import io.metastore.protocol.history.PrefixChanges;
 import io.metastore.protocol.history.TypedTime;
-import java.io.IOException;
+import io.metastore.tools.terminal.OutputRow;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -43,36 +44,29 @@ final class HistoryResource {
                   KeyHistory.Version::revision,
                   history.next(),
                   limit);
-          return ResponseJson.object(
-              json -> {
-                ResponseJson.objects(
-                    json,
-                    "versions",
-                    page.changes(),
-                    (out, each) -> write(out, each, page.origins()));
-                ends(json, page.next(), history.oldestRevision());
-              });
+          var rows = Lists.transform(page.changes(), each -> row(each, page.origins()));
+          return page("versions", rows, page.next(), history.oldestRevision());
         });
   }
 
-  private static void write(
-      JsonGenerator json, KeyHistory.Version version, Map<Long, RevisionOrigin> origins)
-      throws IOException {
-    json.writeNumberField("revision", version.revision());
-    json.writeBooleanField("deleted", version.entry().isEmpty());
-    if (version.entry().isPresent()) {
-      KeyValue entry = version.entry().get();
-      json.writeNumberField("version", entry.version());
-      json.writeNumberField("bytes", entry.value().size());
-    }
-    origin(json, origins.get(version.revision()));
+  private static OutputRow row(KeyHistory.Version version, Map<Long, RevisionOrigin> origins) {
+    OutputRow row =
+        new OutputRow()
+            .with("revision", version.revision())
+            .with("deleted", version.entry().isEmpty());
+    version
+        .entry()
+        .ifPresent(
+            entry -> row.with("version", entry.version()).with("bytes", entry.value().size()));
+    return withOrigin(row, origins.get(version.revision()));
   }
 
-  private static void ends(JsonGenerator json, long next, long oldest) throws IOException {
-    if (next > 0) {
-      json.writeNumberField("next", next);
-    }
-    json.writeNumberField("oldest_revision", oldest);
+  private static HttpReply page(String name, List<OutputRow> rows, long next, long oldest) {
+    return ResponseJson.object(
+        new OutputRow()
+            .with(name, rows)
+            .with("next", next > 0 ? next : null)
+            .with("oldest_revision", oldest));
   }
 
   /** Lists the revisions that changed keys with a prefix. */
@@ -100,26 +94,19 @@ final class HistoryResource {
                   PrefixChanges.Change::revision,
                   found.next(),
                   limit);
-          return ResponseJson.object(
-              json -> {
-                ResponseJson.objects(
-                    json,
-                    "changes",
-                    page.changes(),
-                    (out, each) -> write(out, each, page.origins()));
-                ends(json, page.next(), found.oldestRevision());
-              });
+          var rows = Lists.transform(page.changes(), each -> row(each, page.origins()));
+          return page("changes", rows, page.next(), found.oldestRevision());
         });
   }
 
-  private static void write(
-      JsonGenerator json, PrefixChanges.Change change, Map<Long, RevisionOrigin> origins)
-      throws IOException {
-    json.writeNumberField("revision", change.revision());
-    json.writeNumberField("puts", change.puts());
-    json.writeNumberField("deletes", change.deletes());
-    ResponseJson.bytes(json, "key", change.firstKey());
-    origin(json, origins.get(change.revision()));
+  private static OutputRow row(PrefixChanges.Change change, Map<Long, RevisionOrigin> origins) {
+    OutputRow row =
+        new OutputRow()
+            .with("revision", change.revision())
+            .with("puts", change.puts())
+            .with("deletes", change.deletes())
+            .with("key", change.firstKey());
+    return withOrigin(row, origins.get(change.revision()));
   }
 
   private static OriginFilter filter(Parameters parameters) {
@@ -130,18 +117,15 @@ final class HistoryResource {
         parameters.time("until").map(TypedTime::instant));
   }
 
-  /** Writes the fields of an origin, if it is known. */
-  static void origin(JsonGenerator json, @Nullable RevisionOrigin origin) throws IOException {
+  /** Adds the fields of an origin, if it is known. */
+  static OutputRow withOrigin(OutputRow row, @Nullable RevisionOrigin origin) {
     if (origin == null) {
-      return;
+      return row;
     }
-    json.writeStringField("time", origin.time().toString());
-    if (origin.user().isPresent()) {
-      json.writeStringField("user", origin.user().get());
-    }
-    if (origin.expiredLease() != 0) {
-      json.writeStringField("expired_lease", ResponseJson.id(origin.expiredLease()));
-    }
+    long lease = origin.expiredLease();
+    return row.with("time", origin.time())
+        .with("user", origin.user().orElse(null))
+        .with("expired_lease", lease == 0 ? null : ResponseJson.id(lease));
   }
 
   /** Finds the revision that the store had at a time. */
@@ -150,16 +134,11 @@ final class HistoryResource {
     parameters.require("at", "a time such as 2026-12-22T14:05:00Z");
     TypedTime at = parameters.time("at").orElseThrow();
     request.work(
-        store -> {
-          long revision = store.typed().revisionAt(at.instant());
-          return ResponseJson.object(
-              json -> {
-                json.writeNumberField("revision", revision);
-                json.writeStringField("time", at.instant().toString());
-                if (at.zoneAssumed()) {
-                  json.writeStringField("assumed_zone", at.time().getZone().getId());
-                }
-              });
-        });
+        store ->
+            ResponseJson.object(
+                new OutputRow()
+                    .with("revision", store.typed().revisionAt(at.instant()))
+                    .with("time", at.instant())
+                    .with("assumed_zone", at.zoneAssumed() ? at.time().getZone().getId() : null)));
   }
 }

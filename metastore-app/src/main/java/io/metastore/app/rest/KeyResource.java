@@ -94,7 +94,7 @@ final class KeyResource {
     }
     HttpReply reply =
         request.wantsJson()
-            ? ResponseJson.object(json -> ResponseJson.key(json, kv, true))
+            ? ResponseJson.entry(kv)
             : new HttpReply(200, BYTES, kv.getValue().toByteArray(), Map.of());
     return reply.with(headers);
   }

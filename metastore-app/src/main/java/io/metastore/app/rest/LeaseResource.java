@@ -1,6 +1,5 @@
 package io.metastore.app.rest;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.app.grpc.stub.LeaseGrpc;
 import io.metastore.app.http.HttpReply;
@@ -8,10 +7,9 @@ import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseKeepAliveRequest;
 import io.metastore.core.message.LeaseLeasesRequest;
 import io.metastore.core.message.LeaseRevokeRequest;
-import io.metastore.core.message.LeaseStatus;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.LeaseTimeToLiveResponse;
-import java.io.IOException;
+import io.metastore.tools.terminal.OutputRow;
 import java.util.Map;
 
 /** Resources {@code /leases} and {@code /leases/{id}}. */
@@ -28,11 +26,11 @@ final class LeaseResource {
     request.answer(
         LeaseGrpc.getLeaseLeasesMethod(),
         LeaseLeasesRequest.getDefaultInstance(),
-        response -> ResponseJson.list(response.getLeasesList(), LeaseResource::write));
+        response -> ResponseJson.list(response.getLeasesList(), lease -> row(lease.getID())));
   }
 
-  private static void write(JsonGenerator json, LeaseStatus lease) throws IOException {
-    json.writeStringField("id", ResponseJson.id(lease.getID()));
+  private static OutputRow row(long id) {
+    return new OutputRow().with("id", ResponseJson.id(id));
   }
 
   /** Grants a lease. */
@@ -51,12 +49,7 @@ final class LeaseResource {
   }
 
   private static HttpReply lease(int status, long id, long ttl) {
-    return ResponseJson.object(
-        status,
-        json -> {
-          json.writeStringField("id", ResponseJson.id(id));
-          json.writeNumberField("ttl", ttl);
-        });
+    return ResponseJson.object(status, row(id).with("ttl", ttl));
   }
 
   /** Returns the time left, and with a parameter the keys. */
@@ -73,18 +66,14 @@ final class LeaseResource {
       throw ProblemException.of(ErrorCode.LEASE_NOT_FOUND);
     }
     return ResponseJson.object(
-        json -> {
-          json.writeStringField("id", ResponseJson.id(response.getID()));
-          json.writeNumberField("ttl", response.getTTL());
-          json.writeNumberField("granted_ttl", response.getGrantedTTL());
-          if (keys) {
-            ResponseJson.objects(
-                json,
-                "keys",
-                response.getKeysList(),
-                (out, key) -> ResponseJson.bytes(out, "key", key));
-          }
-        });
+        row(response).with("keys", keys ? ResponseJson.keys(response.getKeysList()) : null));
+  }
+
+  /** Returns the id and the times of a lease. */
+  static OutputRow row(LeaseTimeToLiveResponse lease) {
+    return row(lease.getID())
+        .with("ttl", lease.getTTL())
+        .with("granted_ttl", lease.getGrantedTTL());
   }
 
   /** Sets the time left to the granted one. */

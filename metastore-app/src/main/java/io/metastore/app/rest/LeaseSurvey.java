@@ -1,6 +1,5 @@
 package io.metastore.app.rest;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.api.Bytes;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
@@ -8,8 +7,7 @@ import io.metastore.app.grpc.stub.LeaseGrpc;
 import io.metastore.app.http.HttpReply;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.LeaseTimeToLiveResponse;
-import io.metastore.protocol.text.JsonText;
-import java.io.IOException;
+import io.metastore.tools.terminal.OutputRow;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,9 +39,9 @@ final class LeaseSurvey {
   static void list(ApiRequest request, int limit) {
     request.work(
         store -> {
-          List<JsonText.Content> rows = new ArrayList<>();
+          List<OutputRow> rows = new ArrayList<>();
           boolean complete = visit(store, limit, lease -> rows.add(row(store, lease)));
-          return mark(ResponseJson.list(rows, (json, row) -> row.write(json)), complete);
+          return mark(ResponseJson.list(rows, row -> row), complete);
         });
   }
 
@@ -52,21 +50,12 @@ final class LeaseSurvey {
     return complete ? list : list.with(INCOMPLETE);
   }
 
-  private static JsonText.Content row(CallerStore store, Found lease) {
-    LeaseTimeToLiveResponse times = lease.times();
-    int count = lease.keys().size();
-    List<Bytes> shown = lease.keys().stream().limit(KEYS_SHOWN_MAX).map(store::keep).toList();
-    return json -> write(json, times, count, shown);
-  }
+  private static OutputRow row(CallerStore store, Found lease) {
 
-  private static void write(
-      JsonGenerator json, LeaseTimeToLiveResponse times, int count, List<Bytes> shown)
-      throws IOException {
-    json.writeStringField("id", ResponseJson.id(times.getID()));
-    json.writeNumberField("ttl", times.getTTL());
-    json.writeNumberField("granted_ttl", times.getGrantedTTL());
-    json.writeNumberField("key_count", count);
-    ResponseJson.objects(json, "keys", shown, (out, key) -> ResponseJson.bytes(out, "key", key));
+    List<Bytes> shown = lease.keys().stream().limit(KEYS_SHOWN_MAX).map(store::keep).toList();
+    return LeaseResource.row(lease.times())
+        .with("key_count", lease.keys().size())
+        .with("keys", ResponseJson.keys(shown));
   }
 
   /** Passes at most so many leases to a visitor. Returns false if there may be more. */

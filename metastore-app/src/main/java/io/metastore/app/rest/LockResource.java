@@ -1,6 +1,5 @@
 package io.metastore.app.rest;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.app.grpc.stub.KVGrpc;
@@ -11,7 +10,7 @@ import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.LockRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
-import java.io.IOException;
+import io.metastore.tools.terminal.OutputRow;
 
 /**
  * Resource {@code /locks/{name}}, over etcd's Lock service. The holder and those who wait have a
@@ -52,12 +51,13 @@ final class LockResource {
     if (found.getKvsCount() == 0) {
       throw ProblemException.of(ErrorCode.SESSION_EXPIRED); // the lease has ended in the meantime
     }
-    return ResponseJson.object(json -> write(json, found.getKvs(0)));
+    return ResponseJson.object(row(found.getKvs(0)));
   }
 
-  private static void write(JsonGenerator json, KeyValue place) throws IOException {
-    json.writeStringField("lease", ResponseJson.id(place.getLease()));
-    json.writeNumberField("revision", place.getCreateRevision());
+  private static OutputRow row(KeyValue place) {
+    return new OutputRow()
+        .with("lease", ResponseJson.id(place.getLease()))
+        .with("revision", place.getCreateRevision());
   }
 
   /** Lists the holder, and then those who wait, in their order. */
@@ -74,7 +74,7 @@ final class LockResource {
     request.answer(
         KVGrpc.getRangeMethod(),
         range,
-        found -> ResponseJson.list(found.getKvsList(), LockResource::write));
+        found -> ResponseJson.list(found.getKvsList(), LockResource::row));
   }
 
   /** Gives up the lock, or a place among those who wait. */

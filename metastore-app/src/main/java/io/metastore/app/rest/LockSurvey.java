@@ -1,6 +1,5 @@
 package io.metastore.app.rest;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.api.Bytes;
 import io.metastore.api.KeyValue;
 import io.metastore.api.Keys;
@@ -10,7 +9,7 @@ import io.metastore.api.RevisionOrigin;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.http.HttpReply;
-import java.io.IOException;
+import io.metastore.tools.terminal.OutputRow;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -55,7 +54,7 @@ final class LockSurvey {
         names.stream().limit(limit).flatMap(name -> read(store, handovers, name).stream()).toList();
     complete &= locks.stream().allMatch(lock -> lock.queue().size() <= PLACES_MAX);
     return LeaseSurvey.mark(
-        ResponseJson.list(locks, LockSurvey::write), complete && names.size() <= limit);
+        ResponseJson.list(locks, LockSurvey::row), complete && names.size() <= limit);
   }
 
   /** Returns the name of the lock that a key of a lease belongs to; empty if it is another key. */
@@ -115,28 +114,26 @@ final class LockSurvey {
     }
   }
 
-  private static void write(JsonGenerator json, HeldLock lock) throws IOException {
-    ResponseJson.bytes(json, "name", lock.name());
-    ResponseJson.objects(
-        json,
-        "queue",
-        lock.queue().stream().limit(PLACES_MAX).toList(),
-        (out, place) -> {
-          out.writeStringField("lease", ResponseJson.id(place.lease()));
-          out.writeNumberField("revision", place.revision());
-          HistoryResource.origin(out, lock.origins().get(place.revision()));
-        });
-    if (!lock.value().isEmpty()) {
-      ResponseJson.bytes(json, "value", lock.value());
-    }
+  private static OutputRow row(HeldLock lock) {
+    var queue = lock.queue().stream().limit(PLACES_MAX).map(place -> row(lock, place));
+    OutputRow row =
+        new OutputRow()
+            .with("name", lock.name())
+            .with("queue", queue.toList())
+            .with("value", lock.value().isEmpty() ? null : lock.value());
     if (lock.heldSince() != LockHandovers.UNKNOWN) {
-      json.writeObjectFieldStart("held_since");
-      json.writeNumberField("revision", lock.heldSince());
       RevisionOrigin handover = lock.origins().get(lock.heldSince());
-      if (handover != null) {
-        json.writeStringField("time", handover.time().toString());
-      }
-      json.writeEndObject();
+      OutputRow since = new OutputRow().with("revision", lock.heldSince());
+      row.with("held_since", since.with("time", handover == null ? null : handover.time()));
     }
+    return row;
+  }
+
+  private static OutputRow row(HeldLock lock, Place place) {
+    return HistoryResource.withOrigin(
+        new OutputRow()
+            .with("lease", ResponseJson.id(place.lease()))
+            .with("revision", place.revision()),
+        lock.origins().get(place.revision()));
   }
 }

@@ -1,14 +1,12 @@
 package io.metastore.app.rest;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.app.grpc.stub.ClusterGrpc;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.message.MemberPromoteRequest;
 import io.metastore.core.message.MemberRemoveRequest;
-import io.metastore.protocol.text.JsonText;
-import java.io.IOException;
+import io.metastore.tools.terminal.OutputRow;
 
 /** Resources {@code /members} and {@code /members/{id}}. */
 final class MemberResource {
@@ -20,16 +18,17 @@ final class MemberResource {
     request.answer(
         ClusterGrpc.getMemberListMethod(),
         MemberListRequest.newBuilder().setLinearizable(true).build(),
-        response -> ResponseJson.list(response.getMembersList(), MemberResource::write));
+        response -> ResponseJson.list(response.getMembersList(), MemberResource::row));
   }
 
-  private static void write(JsonGenerator json, Member member) throws IOException {
-    json.writeStringField("id", ResponseJson.id(member.getID()));
-    json.writeStringField("name", member.getName());
-    JsonText.writeStrings(json, "peer_urls", member.getPeerURLsList());
-    JsonText.writeStrings(json, "client_urls", member.getClientURLsList());
-    json.writeBooleanField("learner", member.getIsLearner());
-    json.writeBooleanField("replica", member.getMetastoreReplica());
+  private static OutputRow row(Member member) {
+    return new OutputRow()
+        .with("id", ResponseJson.id(member.getID()))
+        .with("name", member.getName())
+        .with("peer_urls", member.getPeerURLsList())
+        .with("client_urls", member.getClientURLsList())
+        .with("learner", member.getIsLearner())
+        .with("replica", member.getMetastoreReplica());
   }
 
   /** Adds a member, which can then be started. */
@@ -42,7 +41,7 @@ final class MemberResource {
             .addAllPeerURLs(parameters.texts("peer_url"))
             .setIsLearner(parameters.flag("learner"))
             .build(),
-        response -> ResponseJson.object(201, json -> write(json, response.getMember())));
+        response -> ResponseJson.object(201, row(response.getMember())));
   }
 
   /** Gives a learner a vote. */

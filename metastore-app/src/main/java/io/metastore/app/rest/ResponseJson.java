@@ -2,22 +2,23 @@ package io.metastore.app.rest;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.google.protobuf.ByteString;
-import io.metastore.api.Bytes;
+import com.google.common.collect.Lists;
 import io.metastore.app.http.HttpReply;
 import io.metastore.core.message.KeyValue;
 import io.metastore.protocol.text.JsonText.Content;
+import io.metastore.tools.terminal.JsonOutput;
+import io.metastore.tools.terminal.OutputRow;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
- * Encoder of responses as JSON. Bytes are text if they are UTF-8. Otherwise the member's name ends
- * in {@code _base64}, as in the JSON format of CloudEvents. Ids are hexadecimal, as etcdctl prints
- * them.
+ * Encoder of responses as JSON, in the form of the commands' results. Ids are hexadecimal, as
+ * etcdctl prints them.
  */
 final class ResponseJson {
   private static final JsonFactory FACTORY = new JsonFactory();
@@ -53,14 +54,14 @@ final class ResponseJson {
     return new HttpReply(status, HttpReply.JSON, body, Map.of());
   }
 
-  /** Returns a response with an object, of which the content writes the members. */
-  static HttpReply object(Content members) {
-    return object(200, members);
+  /** Returns a response with an object. */
+  static HttpReply object(OutputRow fields) {
+    return object(200, fields);
   }
 
   /** Returns the same with another status. */
-  static HttpReply object(int status, Content members) {
-    return reply(status, json -> writeObject(json, members));
+  static HttpReply object(int status, OutputRow fields) {
+    return reply(status, json -> JsonOutput.write(json, fields));
   }
 
   /** Writes an object, of which the content writes the members. */
@@ -70,39 +71,26 @@ final class ResponseJson {
     json.writeEndObject();
   }
 
-  /** Writes a member with an array of objects. The writer writes the members of each. */
-  static <T> void objects(JsonGenerator json, String name, List<T> items, Item<T> members)
-      throws IOException {
-    json.writeFieldName(name);
-    writeArray(json, items, members);
+  /** Returns a response with an array of objects. Only one of them is in memory at a time. */
+  static <T> HttpReply list(List<T> items, Function<T, OutputRow> fields) {
+    return reply(200, json -> JsonOutput.write(json, Lists.transform(items, fields::apply)));
   }
 
-  private static <T> void writeArray(JsonGenerator json, List<T> items, Item<T> members)
-      throws IOException {
-    json.writeStartArray();
-    for (T item : items) {
-      writeObject(json, out -> members.write(out, item));
-    }
-    json.writeEndArray();
+  /** Returns an object for each key, with the one member {@code key}. */
+  static List<OutputRow> keys(List<?> keys) {
+    return Lists.transform(keys, key -> new OutputRow().with("key", key));
   }
 
-  /** Writer of one item of a list. */
-  @FunctionalInterface
-  interface Item<T> {
-    /** Writes the item. */
-    void write(JsonGenerator json, T item) throws IOException;
-  }
-
-  /** Returns a response with an array of objects. The writer writes the members of each. */
-  static <T> HttpReply list(List<T> items, Item<T> members) {
-    return reply(200, json -> writeArray(json, items, members));
+  /** Returns a response with a key and its value. */
+  static HttpReply entry(KeyValue kv) {
+    return reply(200, json -> writeObject(json, fields -> key(fields, kv, true)));
   }
 
   /** Writes the members of a key, whose value is left out if the request was for keys only. */
   static void key(JsonGenerator json, KeyValue kv, boolean withValue) throws IOException {
-    bytes(json, "key", kv.getKey());
+    JsonOutput.writeBytes(json, "key", kv.getKey());
     if (withValue) {
-      bytes(json, "value", kv.getValue());
+      JsonOutput.writeBytes(json, "value", kv.getValue());
     }
     if (kv.getLease() != 0) {
       json.writeStringField("lease", id(kv.getLease()));
@@ -110,20 +98,6 @@ final class ResponseJson {
     json.writeNumberField("create_revision", kv.getCreateRevision());
     json.writeNumberField("mod_revision", kv.getModRevision());
     json.writeNumberField("version", kv.getVersion());
-  }
-
-  /** Writes a member with bytes. */
-  static void bytes(JsonGenerator json, String name, ByteString value) throws IOException {
-    if (value.isValidUtf8()) {
-      json.writeStringField(name, value.toStringUtf8());
-    } else {
-      json.writeBinaryField(name + "_base64", value.toByteArray());
-    }
-  }
-
-  /** Writes a member with bytes of the typed API. */
-  static void bytes(JsonGenerator json, String name, Bytes value) throws IOException {
-    bytes(json, name, ByteString.copyFrom(value.asByteBuffer()));
   }
 
   /** Returns the text of an id. */

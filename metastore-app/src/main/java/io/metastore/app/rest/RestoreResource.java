@@ -1,8 +1,6 @@
 package io.metastore.app.rest;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
-import io.metastore.api.Bytes;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.error.ErrorCode;
@@ -12,9 +10,8 @@ import io.metastore.app.http.HttpReply;
 import io.metastore.protocol.history.BatchedWrites.Written;
 import io.metastore.protocol.history.Restoration;
 import io.metastore.protocol.history.RestoreSample;
-import java.io.IOException;
+import io.metastore.tools.terminal.OutputRow;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
@@ -47,28 +44,25 @@ final class RestoreResource {
   }
 
   private static HttpReply preview(CallerStore store, Restoration plan, int limit) {
-    RestoreSample<Map.Entry<Bytes, Restoration.Effect>> shown =
-        new RestoreSample<>(
-            limit, step -> Map.entry(store.keep(step.difference().key()), step.effect()));
+    RestoreSample<OutputRow> shown = new RestoreSample<>(limit, step -> row(store, step));
     Restoration.Preview preview = plan.preview(store.typed(), shown::add);
     return ResponseJson.object(
-        json -> {
-          json.writeNumberField("base", plan.base());
-          json.writeNumberField("create", preview.created());
-          json.writeNumberField("update", preview.updated());
-          json.writeNumberField("delete", preview.deleted());
-          json.writeNumberField("keep_new", preview.keptNew());
-          json.writeNumberField("skip_leased", preview.skippedLeased());
-          json.writeNumberField("lose_lease", preview.losingLease());
-          json.writeNumberField("transactions", preview.transactions());
-          ResponseJson.objects(json, "keys", shown.steps(), RestoreResource::write);
-        });
+        new OutputRow()
+            .with("base", plan.base())
+            .with("create", preview.created())
+            .with("update", preview.updated())
+            .with("delete", preview.deleted())
+            .with("keep_new", preview.keptNew())
+            .with("skip_leased", preview.skippedLeased())
+            .with("lose_lease", preview.losingLease())
+            .with("transactions", preview.transactions())
+            .with("keys", shown.steps()));
   }
 
-  private static void write(JsonGenerator json, Map.Entry<Bytes, Restoration.Effect> step)
-      throws IOException {
-    ResponseJson.bytes(json, "key", step.getKey());
-    json.writeStringField("effect", step.getValue().name().toLowerCase(Locale.ROOT));
+  private static OutputRow row(CallerStore store, Restoration.KeyStep step) {
+    return new OutputRow()
+        .with("key", store.keep(step.difference().key()))
+        .with("effect", step.effect().name().toLowerCase(Locale.ROOT));
   }
 
   /** Answers POST. */
@@ -98,11 +92,10 @@ final class RestoreResource {
               .formatted(RequestedKeys.encode(key), state(plan, written.written(), false, true)));
     }
     return ResponseJson.object(
-        json -> {
-          json.writeNumberField("restored", written.written());
-          json.writeNumberField("transactions", written.transactions());
-          json.writeNumberField("revision", written.revision());
-        });
+        new OutputRow()
+            .with("restored", written.written())
+            .with("transactions", written.transactions())
+            .with("revision", written.revision()));
   }
 
   /** Says what a restore that has stopped has written, and how to undo that. */

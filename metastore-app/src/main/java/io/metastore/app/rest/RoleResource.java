@@ -1,6 +1,6 @@
 package io.metastore.app.rest;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.collect.Lists;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.grpc.stub.AuthGrpc;
@@ -11,11 +11,10 @@ import io.metastore.core.message.AuthRoleGrantPermissionRequest;
 import io.metastore.core.message.AuthRoleListRequest;
 import io.metastore.core.message.AuthRoleRevokePermissionRequest;
 import io.metastore.core.message.Permission;
-import java.io.IOException;
+import io.metastore.tools.terminal.OutputRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /** Resources {@code /roles} and {@code /roles/{name}}. */
 final class RoleResource {
@@ -24,23 +23,20 @@ final class RoleResource {
   /** Lists the roles with their permissions. */
   static void list(ApiRequest request) {
     request.parameters().only();
-    request.work(
-        store ->
-            ResponseJson.list(
-                roles(store),
-                (json, role) -> {
-                  json.writeStringField("name", role.getKey());
-                  ResponseJson.objects(json, "permissions", role.getValue(), RoleResource::write);
-                }));
+    request.work(store -> ResponseJson.list(roles(store), row -> row));
   }
 
-  private static List<Map.Entry<String, List<Permission>>> roles(CallerStore store) {
-    List<Map.Entry<String, List<Permission>>> roles = new ArrayList<>();
+  private static List<OutputRow> roles(CallerStore store) {
+    List<OutputRow> roles = new ArrayList<>();
     AuthRoleListRequest all = AuthRoleListRequest.getDefaultInstance();
     for (String name : store.call(AuthGrpc.getRoleListMethod(), all).getRolesList()) {
       AuthRoleGetRequest one = AuthRoleGetRequest.newBuilder().setRole(name).build();
       try {
-        roles.add(Map.entry(name, store.call(AuthGrpc.getRoleGetMethod(), one).getPermList()));
+        List<Permission> granted = store.call(AuthGrpc.getRoleGetMethod(), one).getPermList();
+        roles.add(
+            new OutputRow()
+                .with("name", name)
+                .with("permissions", Lists.transform(granted, RoleResource::row)));
       } catch (MetastoreException e) {
         if (e.code() != ErrorCode.ROLE_NOT_FOUND) { // otherwise it was deleted meanwhile
           throw e;
@@ -50,10 +46,11 @@ final class RoleResource {
     return roles;
   }
 
-  private static void write(JsonGenerator json, Permission permission) throws IOException {
-    json.writeStringField("access", permission.getPermType().name().toLowerCase(Locale.ROOT));
-    ResponseJson.bytes(json, "key", permission.getKey());
-    ResponseJson.bytes(json, "range_end", permission.getRangeEnd());
+  private static OutputRow row(Permission permission) {
+    return new OutputRow()
+        .with("access", permission.getPermType().name().toLowerCase(Locale.ROOT))
+        .with("key", permission.getKey())
+        .with("range_end", permission.getRangeEnd());
   }
 
   /** Adds a role. */

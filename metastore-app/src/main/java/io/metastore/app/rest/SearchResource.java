@@ -1,10 +1,9 @@
 package io.metastore.app.rest;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.api.Bytes;
 import io.metastore.api.KeyValue;
 import io.metastore.app.http.HttpReply;
-import java.io.IOException;
+import io.metastore.tools.terminal.OutputRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -45,7 +44,12 @@ final class SearchResource {
             store.typed(),
             range -> values ? range : range.keysOnly(),
             entry -> visit(store, entry));
-    return ResponseJson.object(json -> write(json, keys.revision(), complete));
+    return ResponseJson.object(
+        new OutputRow()
+            .with("revision", keys.revision())
+            .with("searched", budget.keys())
+            .with("keys", ResponseJson.keys(found))
+            .with("after", complete ? null : last));
   }
 
   private boolean visit(CallerStore store, KeyValue entry) {
@@ -59,14 +63,5 @@ final class SearchResource {
 
   private boolean contains(Bytes bytes) {
     return bytes.utf8().toLowerCase(Locale.ROOT).contains(text);
-  }
-
-  private void write(JsonGenerator json, long revision, boolean complete) throws IOException {
-    json.writeNumberField("revision", revision);
-    json.writeNumberField("searched", budget.keys());
-    ResponseJson.objects(json, "keys", found, (out, key) -> ResponseJson.bytes(out, "key", key));
-    if (!complete) {
-      ResponseJson.bytes(json, "after", last);
-    }
   }
 }

@@ -1,12 +1,11 @@
 package io.metastore.app.rest;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.collect.Lists;
 import io.metastore.app.grpc.stub.OverviewGrpc;
 import io.metastore.core.message.CallerReport;
 import io.metastore.core.message.KeyInterval;
 import io.metastore.core.message.OverviewRequest;
-import io.metastore.protocol.text.JsonText;
-import java.io.IOException;
+import io.metastore.tools.terminal.OutputRow;
 
 /** Resource {@code /session}: the client's user and permissions, and the store's revisions. */
 final class SessionResource {
@@ -18,22 +17,22 @@ final class SessionResource {
     request.answer(
         OverviewGrpc.getCallerMethod(),
         OverviewRequest.getDefaultInstance(),
-        caller -> ResponseJson.object(json -> write(json, caller)));
+        caller -> ResponseJson.object(row(caller)));
   }
 
-  private static void write(JsonGenerator json, CallerReport caller) throws IOException {
-    json.writeBooleanField("authentication", caller.getAuthentication());
-    json.writeStringField("user", caller.getUser());
-    json.writeBooleanField("admin", caller.getAdmin());
-    JsonText.writeStrings(json, "roles", caller.getRolesList());
-    ResponseJson.objects(json, "readable", caller.getReadableList(), SessionResource::write);
-    ResponseJson.objects(json, "writable", caller.getWritableList(), SessionResource::write);
-    json.writeNumberField("revision", caller.getRevision());
-    json.writeNumberField("compact_revision", caller.getCompactRevision());
+  private static OutputRow row(CallerReport caller) {
+    return new OutputRow()
+        .with("authentication", caller.getAuthentication())
+        .with("user", caller.getUser())
+        .with("admin", caller.getAdmin())
+        .with("roles", caller.getRolesList())
+        .with("readable", Lists.transform(caller.getReadableList(), SessionResource::interval))
+        .with("writable", Lists.transform(caller.getWritableList(), SessionResource::interval))
+        .with("revision", caller.getRevision())
+        .with("compact_revision", caller.getCompactRevision());
   }
 
-  private static void write(JsonGenerator json, KeyInterval interval) throws IOException {
-    ResponseJson.bytes(json, "key", interval.getKey());
-    ResponseJson.bytes(json, "end", interval.getEnd());
+  private static OutputRow interval(KeyInterval interval) {
+    return new OutputRow().with("key", interval.getKey()).with("end", interval.getEnd());
   }
 }

@@ -1,9 +1,9 @@
 package io.metastore.app.rest;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.collect.Lists;
 import io.metastore.api.Bytes;
 import io.metastore.protocol.history.KeyTree;
-import java.io.IOException;
+import io.metastore.tools.terminal.OutputRow;
 
 /**
  * Resource {@code /tree/{key}}: the children of a prefix, among the keys that a client may read.
@@ -25,25 +25,18 @@ final class TreeResource {
     request.work(
         store -> {
           KeyTree tree = store.readable(prefix, revision).tree(store, prefix, from, limit);
-          return ResponseJson.object(json -> write(json, tree));
+          return ResponseJson.object(
+              new OutputRow()
+                  .with("revision", tree.revision())
+                  .with("keys", tree.keys())
+                  .with("children", Lists.transform(tree.children(), TreeResource::row))
+                  .with("next", tree.next().orElse(null)));
         });
   }
 
-  private static void write(JsonGenerator json, KeyTree tree) throws IOException {
-    json.writeNumberField("revision", tree.revision());
-    json.writeNumberField("keys", tree.keys());
-    ResponseJson.objects(
-        json,
-        "children",
-        tree.children(),
-        (out, child) -> {
-          ResponseJson.bytes(out, "key", child.path());
-          if (child.isFolder()) {
-            out.writeNumberField("keys", child.keys());
-          }
-        });
-    if (tree.next().isPresent()) {
-      ResponseJson.bytes(json, "next", tree.next().get());
-    }
+  private static OutputRow row(KeyTree.Child child) {
+    return new OutputRow()
+        .with("key", child.path())
+        .with("keys", child.isFolder() ? child.keys() : null);
   }
 }

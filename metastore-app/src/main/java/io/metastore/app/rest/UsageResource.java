@@ -1,11 +1,11 @@
 package io.metastore.app.rest;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.collect.Lists;
 import io.metastore.api.Bytes;
 import io.metastore.app.http.HttpReply;
 import io.metastore.app.prefix.LargestPrefixes;
 import io.metastore.protocol.history.KeyTree;
-import java.io.IOException;
+import io.metastore.tools.terminal.OutputRow;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,14 +29,6 @@ final class UsageResource {
   private final CallerStore store;
   private final ReadableKeys keys;
   private final ScanBudget budget = new ScanBudget();
-
-  /**
-   * Folder with its size.
-   *
-   * @param bytes size of the current versions; 0 if it is unknown
-   * @param exact false if the size is estimated, and that of the history is unknown
-   */
-  private record Measured(KeyTree.Child folder, long bytes, long historyBytes, boolean exact) {}
 
   private UsageResource(CallerStore store, ReadableKeys keys) {
     this.store = store;
@@ -81,22 +73,25 @@ final class UsageResource {
             ? SizeSurvey.of(store, keys, folders.stream().map(KeyTree.Child::path).toList(), full)
             : Optional.empty();
     Map<Bytes, SizeSurvey.FolderBytes> counted = survey.map(SizeSurvey::folders).orElse(Map.of());
-    List<Measured> sizes = folders.stream().map(folder -> measure(folder, counted)).toList();
-    return ResponseJson.object(
-        json -> {
-          json.writeNumberField("keys", top.keys());
-          json.writeBooleanField("complete", top.next().isEmpty());
-          ResponseJson.objects(json, "prefixes", sizes, UsageResource::write);
-          if (survey.isPresent()) {
-            ResponseJson.objects(json, "largest", survey.get().largest(), UsageResource::writeRank);
-          }
-        });
+    List<OutputRow> sizes = folders.stream().map(folder -> measure(folder, counted)).toList();
+    OutputRow usage =
+        new OutputRow()
+            .with("keys", top.keys())
+            .with("complete", top.next().isEmpty())
+            .with("prefixes", sizes);
+    survey.ifPresent(
+        all -> usage.with("largest", Lists.transform(all.largest(), UsageResource::rank)));
+    return ResponseJson.object(usage);
   }
 
-  private Measured measure(KeyTree.Child folder, Map<Bytes, SizeSurvey.FolderBytes> counted) {
+  /** Returns the size of a folder: an exact one with its history, or else an estimate without. */
+  private OutputRow measure(KeyTree.Child folder, Map<Bytes, SizeSurvey.FolderBytes> counted) {
+    OutputRow row = new OutputRow().with("key", folder.path()).with("keys", folder.keys());
     SizeSurvey.FolderBytes size = counted.getOrDefault(folder.path(), SizeSurvey.FolderBytes.NONE);
     if (size.current() > 0) {
-      return new Measured(folder, size.current(), size.history(), /* exact= */ true);
+      return row.with("bytes", size.current())
+          .with("history_bytes", size.history())
+          .with("exact", true);
     }
     int keysBefore = budget.keys();
     long bytesBefore = budget.bytes();
@@ -112,27 +107,15 @@ final class UsageResource {
     }
     int sampled = budget.keys() - keysBefore;
     double mean = (double) (budget.bytes() - bytesBefore) / Math.max(1, sampled);
-    return new Measured(folder, Math.round(mean * folder.keys()), 0, /* exact= */ false);
+    long bytes = Math.round(mean * folder.keys());
+    return row.with("bytes", bytes > 0 ? bytes : null).with("exact", false);
   }
 
-  private static void write(JsonGenerator json, Measured size) throws IOException {
-    ResponseJson.bytes(json, "key", size.folder().path());
-    json.writeNumberField("keys", size.folder().keys());
-    if (size.bytes() > 0) {
-      json.writeNumberField("bytes", size.bytes());
-    }
-    if (size.exact()) {
-      json.writeNumberField("history_bytes", size.historyBytes());
-    }
-    json.writeBooleanField("exact", size.exact());
-  }
-
-  private static void writeRank(JsonGenerator json, LargestPrefixes.Ranked size)
-      throws IOException {
-    ResponseJson.bytes(json, "key", Bytes.copyOf(size.prefix().toByteArray()));
-    json.writeBooleanField(
-        "prefix", !size.single() || size.prefix().size() == SizeSurvey.KEY_BYTES_MAX);
-    json.writeNumberField("bytes", size.bytes());
-    json.writeNumberField("history_bytes", size.historyBytes());
+  private static OutputRow rank(LargestPrefixes.Ranked size) {
+    return new OutputRow()
+        .with("key", size.prefix())
+        .with("prefix", !size.single() || size.prefix().size() == SizeSurvey.KEY_BYTES_MAX)
+        .with("bytes", size.bytes())
+        .with("history_bytes", size.historyBytes());
   }
 }

@@ -11,10 +11,9 @@ import io.metastore.core.message.AuthUserGrantRoleRequest;
 import io.metastore.core.message.AuthUserListRequest;
 import io.metastore.core.message.AuthUserRevokeRoleRequest;
 import io.metastore.core.message.UserAddOptions;
-import io.metastore.protocol.text.JsonText;
+import io.metastore.tools.terminal.OutputRow;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /** Resources {@code /users} and {@code /users/{name}}. */
 final class UserResource {
@@ -25,23 +24,17 @@ final class UserResource {
   /** Lists the users with their roles. */
   static void list(ApiRequest request) {
     request.parameters().only();
-    request.work(
-        store ->
-            ResponseJson.list(
-                users(store),
-                (json, user) -> {
-                  json.writeStringField("name", user.getKey());
-                  JsonText.writeStrings(json, "roles", user.getValue());
-                }));
+    request.work(store -> ResponseJson.list(users(store), row -> row));
   }
 
-  private static List<Map.Entry<String, List<String>>> users(CallerStore store) {
-    List<Map.Entry<String, List<String>>> users = new ArrayList<>();
+  private static List<OutputRow> users(CallerStore store) {
+    List<OutputRow> users = new ArrayList<>();
     AuthUserListRequest all = AuthUserListRequest.getDefaultInstance();
     for (String name : store.call(AuthGrpc.getUserListMethod(), all).getUsersList()) {
       AuthUserGetRequest one = AuthUserGetRequest.newBuilder().setName(name).build();
       try {
-        users.add(Map.entry(name, store.call(AuthGrpc.getUserGetMethod(), one).getRolesList()));
+        List<String> roles = store.call(AuthGrpc.getUserGetMethod(), one).getRolesList();
+        users.add(new OutputRow().with("name", name).with("roles", roles));
       } catch (MetastoreException e) {
         if (e.code() != ErrorCode.USER_NOT_FOUND) { // otherwise it was deleted meanwhile
           throw e;

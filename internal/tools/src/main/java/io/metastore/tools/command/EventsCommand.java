@@ -4,6 +4,7 @@ import io.metastore.api.ConnectOptions;
 import io.metastore.protocol.history.LocalZone;
 import io.metastore.protocol.history.TypedTime;
 import io.metastore.tools.health.ClusterEvents;
+import io.metastore.tools.health.ReportJson;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.OutputRow;
 import io.metastore.tools.terminal.OutputTable;
@@ -71,7 +72,7 @@ final class EventsCommand extends ClientCommand {
     // Also in a pipe: a line feed in a path must not begin what looks like another event.
     try (OutputTable table = out().table().alwaysAligned()) {
       for (ClusterEvents.Event event : merged.events().reversed()) {
-        table.add(out().isJson() ? object(event) : row(event, local));
+        table.add(out().isJson() ? ReportJson.event(event) : row(event, local));
       }
     }
     if (merged.events().isEmpty()) {
@@ -83,17 +84,6 @@ final class EventsCommand extends ClientCommand {
     merged
         .missing()
         .forEach(gap -> out().note("Member " + gap.member() + " " + gap.reason() + "."));
-  }
-
-  /** Returns the same object as {@code GET /events} has for an event. */
-  private static OutputRow object(ClusterEvents.Event event) {
-    return new OutputRow()
-        .with("time", event.time())
-        .with("member", event.member())
-        .with("severity", event.severity())
-        .with("description", event.description())
-        .with("reason", event.reason())
-        .with("details", event.details());
   }
 
   private static OutputRow row(ClusterEvents.Event event, DateTimeFormatter local) {

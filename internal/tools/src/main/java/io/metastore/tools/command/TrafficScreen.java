@@ -3,12 +3,12 @@ package io.metastore.tools.command;
 import io.metastore.api.Bytes;
 import io.metastore.core.message.TrafficReport;
 import io.metastore.core.message.TrafficRow;
+import io.metastore.tools.health.ReportJson;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.CommandOutput;
 import io.metastore.tools.terminal.OutputRow;
 import io.metastore.tools.terminal.OutputTable;
 import io.metastore.tools.terminal.SafeText;
-import java.math.BigDecimal;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -39,7 +39,7 @@ final class TrafficScreen {
 
   void print(TrafficReport report) {
     if (out.isJson()) {
-      printJson(report);
+      out.json(ReportJson.traffic(report, this::sorted));
     } else {
       printTables(report);
     }
@@ -118,50 +118,9 @@ final class TrafficScreen {
     return Notation.size(Math.round(row.getBytes()));
   }
 
-  private static Bytes key(TrafficRow row) {
-    return Bytes.copyOf(row.getKey().toByteArray());
-  }
-
   private static String keys(TrafficRow row) {
-    return row.getKey().isEmpty() ? "(all keys)" : SafeText.key(key(row));
-  }
-
-  /** Prints the same object as {@code GET /top}. */
-  private void printJson(TrafficReport report) {
-    List<OutputRow> missing =
-        report.getMissingList().stream()
-            .map(
-                one ->
-                    new OutputRow().with("member", one.getMember()).with("reason", one.getReason()))
-            .toList();
-    out.json(
-        new OutputRow()
-            .with("total", object(report.getTotal()))
-            .with("callers", objects(report.getCallersList()))
-            .with("hosts", objects(report.getHostsList()))
-            .with("prefixes", objects(report.getPrefixesList()))
-            .with("watches", objects(report.getWatchesList()))
-            .with("missing", missing));
-  }
-
-  private List<OutputRow> objects(List<TrafficRow> rows) {
-    return sorted(rows).map(TrafficScreen::object).toList();
-  }
-
-  private static OutputRow object(TrafficRow row) {
-    OutputRow json = new OutputRow();
-    if (!row.getAddress().isEmpty()) {
-      json.with("address", row.getAddress())
-          .with("user", row.getUser())
-          .with("program", row.getProgram())
-          .with("members", row.getMembersList());
-    }
-    boolean watch = row.getWatches() > 0;
-    return json.with("call", row.getCall().isEmpty() ? null : row.getCall())
-        .with("key", row.hasKey() ? key(row) : null)
-        .with("watches", watch ? row.getWatches() : null)
-        .with("requests", watch ? null : BigDecimal.valueOf(row.getRequests()))
-        .with("millis", watch ? null : BigDecimal.valueOf(row.getMillis()))
-        .with("bytes", BigDecimal.valueOf(row.getBytes()));
+    return row.getKey().isEmpty()
+        ? "(all keys)"
+        : SafeText.key(Bytes.copyOf(row.getKey().toByteArray()));
   }
 }

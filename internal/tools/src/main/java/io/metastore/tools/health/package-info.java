@@ -1,8 +1,9 @@
 /**
- * The rules that find a cluster's problems, and the merge of its members' events, for the command
- * line and the REST API.
+ * The rules that find a cluster's problems, the merge of its members' events, and the JSON of
+ * events and traffic, for the command line and the REST API.
  *
- * <p>Everything here is immutable, and uses only the messages of the protocol.
+ * <p>Everything here is immutable, and uses only the messages of the protocol and the rows of
+ * results.
  */
 @NullMarked
 package io.metastore.tools.health;

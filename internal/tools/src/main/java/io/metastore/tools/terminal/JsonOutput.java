@@ -1,17 +1,18 @@
 package io.metastore.tools.terminal;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
 import io.metastore.api.Bytes;
 import io.metastore.protocol.text.JsonText;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 
 /**
- * Encoder of a command's result as one line of JSON. A result consists of rows, maps, lists, texts,
- * numbers and booleans. Fields without a value are left out. Infinite numbers and NaN become null.
+ * Encoder of the result of a command or an HTTP request as one line of JSON. A result consists of
+ * rows, maps, lists, texts, numbers and booleans. Fields without a value are left out. Infinite
+ * numbers and NaN become null.
  */
 public final class JsonOutput {
   private JsonOutput() {}
@@ -26,7 +27,8 @@ public final class JsonOutput {
     return JsonText.spaced(json -> write(json, value));
   }
 
-  private static void write(JsonGenerator json, Object value) throws IOException {
+  /** Writes a result to a generator, which stays open. */
+  public static void write(JsonGenerator json, Object value) throws IOException {
     switch (value) {
       case OutputRow row -> write(json, row.cells());
       case Map<?, ?> fields -> writeObject(json, fields);
@@ -50,17 +52,27 @@ public final class JsonOutput {
       String name = String.valueOf(field.getKey());
       Object value = field.getValue();
       if (value instanceof Bytes bytes) {
-        Optional<String> text = SafeText.utf8(bytes);
-        if (text.isPresent()) {
-          json.writeStringField(name, text.get());
-        } else {
-          json.writeBinaryField(name + "_base64", bytes.toByteArray());
-        }
+        writeBytes(json, name, ByteString.copyFrom(bytes.asByteBuffer()));
+      } else if (value instanceof ByteString bytes) {
+        writeBytes(json, name, bytes);
       } else if (value != null) {
         json.writeFieldName(name);
         write(json, value);
       }
     }
     json.writeEndObject();
+  }
+
+  /**
+   * Writes a field with bytes, as text if they are UTF-8. Otherwise the field's name ends in {@code
+   * _base64}, as in the JSON format of CloudEvents.
+   */
+  public static void writeBytes(JsonGenerator json, String name, ByteString value)
+      throws IOException {
+    if (value.isValidUtf8()) {
+      json.writeStringField(name, value.toStringUtf8());
+    } else {
+      json.writeBinaryField(name + "_base64", value.toByteArray());
+    }
   }
 }

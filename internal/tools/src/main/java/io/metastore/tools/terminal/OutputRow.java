@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Named cells: a line of a table, or a JSON object. A cell has {@link Bytes}, a text, a number, a
- * boolean, a list of texts or rows, or nothing.
+ * boolean, a list of texts or rows, or nothing. In JSON it may also have a row, a map or a {@code
+ * ByteString}.
  */
 public final class OutputRow {
   private final Map<String, @Nullable Object> cells = new LinkedHashMap<>();

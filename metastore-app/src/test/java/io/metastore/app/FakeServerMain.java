@@ -17,7 +17,7 @@ public final class FakeServerMain {
 
   /** Runs until the process is killed. */
   public static void main(String[] args) throws Exception {
-    Logging.start(LogLevel.INFO, LogFormat.CONSOLE);
+    Logging.start(LogLevel.INFO, LogFormat.CONSOLE, List.of("stderr"), null);
     ServerConfig config =
         ServerConfig.of(
             Map.of(

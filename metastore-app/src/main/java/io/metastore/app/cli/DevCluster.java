@@ -1,5 +1,6 @@
 package io.metastore.app.cli;
 
+import io.metastore.api.file.ShellWords;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -131,18 +132,13 @@ final class DevCluster {
               ? "r and Enter starts it again"
               : "start it again by: metastore "
                   + member.arguments().stream()
-                      .map(DevCluster::quoted)
+                      .map(ShellWords::quoted)
                       .collect(Collectors.joining(" "));
       int exitCode = member.exitCode().orElse(0);
       report(member, "ended with exit code " + exitCode + ", see " + member.log() + "; " + restart);
     } finally {
       reports.unlock();
     }
-  }
-
-  /** Quotes an argument for a shell if necessary. */
-  private static String quoted(String argument) {
-    return argument.matches("[\\w./:=,-]+") ? argument : "'" + argument.replace("'", "'\\''") + "'";
   }
 
   /**

@@ -9,6 +9,7 @@ import io.metastore.raft.options.StartException;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.JsonOutput;
 import io.metastore.tools.terminal.OutputRow;
+import io.metastore.tools.terminal.OutputTable;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -101,16 +102,11 @@ final class EnginesCommand implements Callable<Integer> {
   }
 
   private void printTable(List<Row> rows, List<String> warnings) {
-    List<Row> table = new ArrayList<>(List.of(new Row("ENGINE", "VERSION", "HEALTH", "FROM")));
-    table.addAll(rows);
-    int name = table.stream().mapToInt(row -> row.name.length()).max().orElse(0);
-    int version = table.stream().mapToInt(row -> row.version.length()).max().orElse(0);
-    int from = table.stream().mapToInt(row -> row.from.length()).max().orElse(0);
     // The health may be a long message, so it is the last column.
-    String line = "%-" + name + "s  %-" + version + "s  %-" + from + "s  %s";
-    for (Row row : table) {
-      out.println(line.formatted(row.name, row.version, row.from, row.health));
-    }
+    List<List<String>> table = new ArrayList<>();
+    table.add(List.of("ENGINE", "VERSION", "FROM", "HEALTH"));
+    rows.forEach(row -> table.add(List.of(row.name, row.version, row.from, row.health)));
+    OutputTable.aligned(table).forEach(out::println);
     warnings.forEach(out::println);
   }
 }

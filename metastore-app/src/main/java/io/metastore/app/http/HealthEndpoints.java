@@ -12,9 +12,8 @@ import io.metastore.core.task.ScopeTimer;
 import io.metastore.protocol.Diagnosis;
 import io.metastore.protocol.text.JsonText;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,12 +65,7 @@ public final class HealthEndpoints {
   }
 
   private final MetadataStore store;
-  private final BooleanSupplier leaderKnown;
-  private final BooleanSupplier learner;
-  private final BooleanSupplier farBehind;
-  private final BooleanSupplier catchingUp;
-  private final BooleanSupplier awaitsRoot;
-  private final Supplier<Optional<String>> diskTrouble;
+  private final MemberState member;
   private final BooleanSupplier serving;
   private final Consumer<Boolean> checked;
   private final ScopeTimer timer;
@@ -111,12 +105,7 @@ public final class HealthEndpoints {
       ScopeTimer timer,
       Duration timeout) {
     this.store = store;
-    this.leaderKnown = member.leaderKnown();
-    this.learner = member.learner();
-    this.farBehind = member.farBehind();
-    this.catchingUp = member.catchingUp();
-    this.awaitsRoot = member.awaitsRoot();
-    this.diskTrouble = member.diskTrouble();
+    this.member = member;
     this.serving = serving;
     this.checked = checked;
     this.timer = timer;
@@ -125,45 +114,32 @@ public final class HealthEndpoints {
 
   /** Returns the endpoints by path. */
   public Map<String, Endpoint> endpoints() {
-    Map<String, Supplier<CompletableFuture<Outcome>>> checks = new HashMap<>();
+    Map<String, Supplier<CompletableFuture<Outcome>>> checks = new LinkedHashMap<>();
+    checks.put(DATA_CORRUPTION, () -> CompletableFuture.completedFuture(dataCorruption()));
     checks.put(SERIALIZABLE_READ, () -> read(SERIALIZABLE_READ, SERIALIZABLE));
     checks.put(LINEARIZABLE_READ, this::linearizableRead);
-    checks.put(DISK, () -> CompletableFuture.completedFuture(disk()));
-    checks.put(DATA_CORRUPTION, () -> CompletableFuture.completedFuture(dataCorruption()));
     checks.put(NON_LEARNER, () -> CompletableFuture.completedFuture(nonLearner()));
+    checks.put(DISK, () -> CompletableFuture.completedFuture(disk()));
     Map<String, Endpoint> endpoints = new HashMap<>();
     endpoints.put(
         "/health",
         Router.getOnly(
             exchange -> exchange.reply(health(exchange.call()).thenApply(this::counted))));
-    probe(
-        endpoints, "/livez", Map.of(SERIALIZABLE_READ, this::liveness), List.of(SERIALIZABLE_READ));
-    probe(
-        endpoints,
-        "/readyz",
-        checks,
-        List.of(DATA_CORRUPTION, SERIALIZABLE_READ, LINEARIZABLE_READ, NON_LEARNER, DISK));
+    probe(endpoints, "/livez", Map.of(SERIALIZABLE_READ, this::liveness));
+    probe(endpoints, "/readyz", checks);
     return endpoints;
   }
 
   private void probe(
       Map<String, Endpoint> endpoints,
       String path,
-      Map<String, Supplier<CompletableFuture<Outcome>>> checks,
-      List<String> names) {
-    List<Supplier<CompletableFuture<Outcome>>> all = new ArrayList<>();
-    for (String name : names) {
-      Supplier<CompletableFuture<Outcome>> check =
-          checks.getOrDefault(
-              name, () -> CompletableFuture.completedFuture(new Outcome(name, "unknown check")));
-      all.add(check);
-      endpoints.put(
-          path + "/" + name,
-          Router.getOnly(
-              exchange -> exchange.reply(probe(exchange.call(), List.of(name), List.of(check)))));
-    }
-    endpoints.put(
-        path, Router.getOnly(exchange -> exchange.reply(probe(exchange.call(), names, all))));
+      Map<String, Supplier<CompletableFuture<Outcome>>> checks) {
+    checks.forEach((name, check) -> endpoints.put(path + "/" + name, probe(Map.of(name, check))));
+    endpoints.put(path, probe(checks));
+  }
+
+  private Endpoint probe(Map<String, Supplier<CompletableFuture<Outcome>>> checks) {
+    return Router.getOnly(exchange -> exchange.reply(probe(exchange.call(), checks)));
   }
 
   private HttpReply counted(HttpReply reply) {
@@ -176,7 +152,7 @@ public final class HealthEndpoints {
     if (!serving.getAsBoolean()) {
       return CompletableFuture.completedFuture(health("SERVER STOPPING"));
     }
-    if (call.all("explain").contains("true") && !leaderKnown.getAsBoolean()) {
+    if (call.all("explain").contains("true") && !member.leaderKnown().getAsBoolean()) {
       return CompletableFuture.completedFuture(explainedLackOfLeader());
     }
     List<String> excluded = call.all("exclude");
@@ -187,7 +163,7 @@ public final class HealthEndpoints {
             health("ALARM " + (KNOWN_ALARMS.contains(alarm.getAlarm()) ? type : "UNKNOWN")));
       }
     }
-    if (!serializable && !leaderKnown.getAsBoolean()) {
+    if (!serializable && !member.leaderKnown().getAsBoolean()) {
       return CompletableFuture.completedFuture(health(NO_LEADER));
     }
     return (serializable
@@ -216,15 +192,16 @@ public final class HealthEndpoints {
   }
 
   private Outcome nonLearner() {
-    return new Outcome(NON_LEARNER, learner.getAsBoolean() ? "not supported for learner" : "");
+    return new Outcome(
+        NON_LEARNER, member.learner().getAsBoolean() ? "not supported for learner" : "");
   }
 
   private Outcome disk() {
-    return new Outcome(DISK, diskTrouble.get().orElse(""));
+    return new Outcome(DISK, member.diskTrouble().get().orElse(""));
   }
 
   private CompletableFuture<Outcome> linearizableRead() {
-    if (farBehind.getAsBoolean()) {
+    if (member.farBehind().getAsBoolean()) {
       return CompletableFuture.completedFuture(
           new Outcome(LINEARIZABLE_READ, "this replica is cut off or far behind"));
     }
@@ -232,7 +209,7 @@ public final class HealthEndpoints {
         read(LINEARIZABLE_READ, LINEARIZABLE)
             .thenCompose(this::ifPrompt)
             .thenApply(this::ifRootExists);
-    return diskTrouble.get().isPresent()
+    return member.diskTrouble().get().isPresent()
         // It may wait for the disk, and a prober that gives up would not learn the reason.
         ? timer.limit(
             read,
@@ -242,14 +219,14 @@ public final class HealthEndpoints {
   }
 
   private Outcome ifRootExists(Outcome read) {
-    return read.passed() && awaitsRoot.getAsBoolean()
+    return read.passed() && member.awaitsRoot().getAsBoolean()
         ? new Outcome(read.name(), "authentication is not on yet")
         : read;
   }
 
   /** Reads again on a member that catches up. The first read may have waited for a leader. */
   private CompletableFuture<Outcome> ifPrompt(Outcome first) {
-    return first.passed() && catchingUp.getAsBoolean()
+    return first.passed() && member.catchingUp().getAsBoolean()
         ? timer.limit(
             read(LINEARIZABLE_READ, LINEARIZABLE),
             PROMPT_READ_MAX,
@@ -286,17 +263,16 @@ public final class HealthEndpoints {
    * fails, it lists all that ran.
    */
   private CompletionStage<HttpReply> probe(
-      HttpCall call, List<String> names, List<Supplier<CompletableFuture<Outcome>>> checks) {
+      HttpCall call, Map<String, Supplier<CompletableFuture<Outcome>>> checks) {
     if (!serving.getAsBoolean()) {
       return CompletableFuture.completedFuture(HttpReply.text(503, "[-]serving failed: stopping"));
     }
-    Set<String> excluded = new HashSet<>(call.all("exclude"));
-    List<CompletableFuture<Outcome>> running = new ArrayList<>();
-    for (int i = 0; i < names.size(); i++) {
-      if (!excluded.contains(names.get(i))) {
-        running.add(checks.get(i).get());
-      }
-    }
+    List<String> excluded = call.all("exclude");
+    List<CompletableFuture<Outcome>> running =
+        checks.entrySet().stream()
+            .filter(check -> !excluded.contains(check.getKey()))
+            .map(check -> check.getValue().get())
+            .toList();
     return CompletableFuture.allOf(running.toArray(CompletableFuture[]::new))
         .thenApply(
             done ->

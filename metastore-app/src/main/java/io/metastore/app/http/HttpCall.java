@@ -17,7 +17,6 @@ import javax.net.ssl.SSLSession;
  * has encoded them wrongly. {@link Router} has read the path before an endpoint gets the request.
  */
 public final class HttpCall {
-  private static final String BEARER = "Bearer ";
 
   private final String method;
   private final QueryStringDecoder target;
@@ -86,14 +85,6 @@ public final class HttpCall {
   /** Returns the first value of a header; empty if the client did not send it. */
   public String header(CharSequence name) {
     return headers.get(name, "");
-  }
-
-  /** Returns the token that the client authenticates itself with; empty if it sent none. */
-  public String token() {
-    String authorization = header("authorization");
-    return authorization.startsWith(BEARER)
-        ? authorization.substring(BEARER.length())
-        : authorization;
   }
 
   /**

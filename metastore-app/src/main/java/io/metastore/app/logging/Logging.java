@@ -51,11 +51,6 @@ public final class Logging {
     return JsonLayout.fatal(reason, new Throwable().getStackTrace()[1]);
   }
 
-  /** Configures the log, including uncaught exceptions, with output to standard error. */
-  public static void start(LogLevel level, LogFormat format) {
-    start(level, format, ProcessOutput.err());
-  }
-
   /**
    * Configures the log, including uncaught exceptions.
    *

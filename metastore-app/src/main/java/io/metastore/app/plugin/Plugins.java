@@ -33,10 +33,7 @@ final class Plugins {
   private static final Set<String> SHARED = Set.of("io.metastore.api", "org.slf4j");
 
   /** Result of loading a plug-in. */
-  sealed interface Found {
-    /** Returns the folder of the plug-in. */
-    Path folder();
-  }
+  sealed interface Found {}
 
   /** Storage engine of a plug-in. */
   record Engine(Path folder, StorageEngineProvider provider) implements Found {}

@@ -80,7 +80,8 @@ final class HttpConnectionTest {
             exchange -> {
               HttpCall call = exchange.call();
               calls.add(call.method() + call.rawPath() + call.all("a") + call.header("X-Y"));
-              calls.add(call.token() + new String(call.body(), StandardCharsets.UTF_8));
+              calls.add(
+                  call.header("authorization") + new String(call.body(), StandardCharsets.UTF_8));
               exchange.addHeader("z", "1");
               exchange.reply(HttpReply.text(200, "done"));
             });
@@ -88,7 +89,7 @@ final class HttpConnectionTest {
     send(channel, "content-length: 4\r\n\r\nbo");
     assertEquals("", received(channel));
     send(channel, "dy");
-    assertEquals(List.of("PUT/x[ ]5", "tbody"), calls);
+    assertEquals(List.of("PUT/x[ ]5", "Bearer tbody"), calls);
     String response = received(channel);
     assertTrue(response.startsWith("HTTP/1.1 200 OK\r\ncontent-length: 5\r\ndate: "), response);
     assertTrue(response.endsWith("nosniff\r\nz: 1\r\n\r\ndone\n"), response);

@@ -59,7 +59,10 @@ final class HostileClientsTest {
   @BeforeAll
   static void open() throws Exception {
     Logging.start(
-        LogLevel.ERROR, LogFormat.CONSOLE); // gRPC's default log has a trace for each frame
+        LogLevel.ERROR,
+        LogFormat.CONSOLE,
+        List.of("stderr"),
+        null); // gRPC's default log has a trace for each frame
     port = BarePort.open(ConnectionLimits.defaults(), 100, Optional.empty());
   }
 

@@ -101,7 +101,11 @@ final class MalformedInputTest {
 
   @Test
   void noInputHarmsTheServer() throws Exception {
-    Logging.start(LogLevel.ERROR, LogFormat.CONSOLE); // one line for each input is too much
+    Logging.start(
+        LogLevel.ERROR,
+        LogFormat.CONSOLE,
+        List.of("stderr"),
+        null); // one line for each input is too much
     Errors errors = new Errors();
     Logger root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     List<Integer> ports = List.of(FreePorts.next(), FreePorts.next());

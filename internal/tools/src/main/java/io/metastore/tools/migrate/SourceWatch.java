@@ -3,11 +3,9 @@ package io.metastore.tools.migrate;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
-import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.stub.MetadataUtils;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.client.EtcdMethods;
 import io.metastore.client.RemoteCluster;
@@ -72,11 +70,11 @@ final class SourceWatch implements AutoCloseable {
     headers.put(HAS_LEADER, "true");
     SourceWatch watch =
         new SourceWatch(
-            ClientInterceptors.intercept(
-                    source.channel(), MetadataUtils.newAttachHeadersInterceptor(headers))
+            source
+                .channel()
                 .newCall(
                     METHOD, CallOptions.DEFAULT.withMaxInboundMessageSize(RESPONSE_BYTES_MAX)));
-    watch.call.start(watch.new Listener(), new Metadata());
+    watch.call.start(watch.new Listener(), headers);
     watch.call.sendMessage(
         WatchRequest.newBuilder()
             .setCreateRequest(

@@ -8,6 +8,7 @@ import io.metastore.backup.archive.SeriesRole;
 import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.location.Location;
 import io.metastore.core.message.Ancestor;
+import io.metastore.tools.terminal.OutputTable;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ record RivalClusters(
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("CLUSTER", "ROLE", "BEGAN", "LAST WROTE", "PARENT", "REVISIONS"));
     rivals.forEach(cluster -> rows.add(row(cluster)));
-    List<String> lines = new ArrayList<>(aligned(rows));
+    List<String> lines = new ArrayList<>(OutputTable.aligned(rows));
     lines.add("");
     lines.add("To restore a cluster, add the flags of your member to its command:");
     rivals.forEach(cluster -> lines.add("  " + number(cluster) + "  " + restore(cluster)));
@@ -98,19 +99,5 @@ record RivalClusters(
 
   private static String seconds(Instant time) {
     return time.truncatedTo(ChronoUnit.SECONDS).toString();
-  }
-
-  private static List<String> aligned(List<List<String>> rows) {
-    List<String> lines = new ArrayList<>();
-    for (List<String> row : rows) {
-      StringBuilder line = new StringBuilder();
-      for (int i = 0; i < row.size(); i++) {
-        int column = i;
-        int width = rows.stream().mapToInt(any -> any.get(column).length()).max().orElse(0);
-        line.append(row.get(i)).repeat(' ', width - row.get(i).length() + 2);
-      }
-      lines.add(line.toString().stripTrailing());
-    }
-    return lines;
   }
 }

@@ -141,4 +141,19 @@ public final class OutputTable implements AutoCloseable {
     lines.clear();
     charsHeld = 0;
   }
+
+  /** Returns the lines of a small table, whose columns are as wide as their widest cells. */
+  public static List<String> aligned(List<List<String>> rows) {
+    List<String> lines = new ArrayList<>();
+    for (List<String> row : rows) {
+      StringBuilder line = new StringBuilder();
+      for (int i = 0; i < row.size(); i++) {
+        int column = i;
+        int width = rows.stream().mapToInt(any -> any.get(column).length()).max().orElse(0);
+        line.append(row.get(i)).repeat(' ', width - row.get(i).length() + 2);
+      }
+      lines.add(line.toString().stripTrailing());
+    }
+    return lines;
+  }
 }

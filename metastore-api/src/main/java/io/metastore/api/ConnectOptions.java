@@ -4,6 +4,7 @@ import io.metastore.api.host.Arguments;
 import io.metastore.api.host.CheckReturnValue;
 import io.metastore.api.net.HostPort;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -94,7 +95,7 @@ public record ConnectOptions(
    */
   public static ConnectOptions to(String... endpoints) {
     return new ConnectOptions(
-        Arrays.stream(endpoints).map(URI::create).toList(),
+        Arrays.stream(endpoints).map(ConnectOptions::parse).toList(),
         REQUEST_TIMEOUT,
         Optional.empty(),
         Optional.empty(),
@@ -136,5 +137,14 @@ public record ConnectOptions(
         Optional.of(new User(name, password)),
         credentials,
         followsMembers);
+  }
+
+  private static URI parse(String endpoint) {
+    try {
+      return new URI(endpoint);
+    } catch (URISyntaxException e) {
+      throw new IllegalArgumentException(
+          endpoint + " is not of the form http://host:port or https://host:port", e);
+    }
   }
 }

@@ -122,7 +122,7 @@ public final class EmbeddedSetup {
    * @param members peer URLs of one or more members
    */
   public EmbeddedSetup joining(URI... members) {
-    return withBootstrap(new Bootstrap.Join(List.of(members), true, false));
+    return withBootstrap(new Bootstrap.Join(membersWith(members), true, false));
   }
 
   /**
@@ -132,7 +132,12 @@ public final class EmbeddedSetup {
    * @param voters peer URLs of one or more voters
    */
   public EmbeddedSetup asReplicaOf(URI... voters) {
-    return withBootstrap(Bootstrap.Join.asReplica(List.of(voters)));
+    return withBootstrap(Bootstrap.Join.asReplica(membersWith(voters)));
+  }
+
+  private List<URI> membersWith(URI... more) {
+    List<URI> named = options.bootstrap instanceof Bootstrap.Join join ? join.members() : List.of();
+    return Stream.concat(named.stream(), Stream.of(more)).distinct().toList();
   }
 
   /** Sets how the member of {@link #asMember} gets into its cluster. By default it is a founder. */
@@ -210,12 +215,15 @@ public final class EmbeddedSetup {
     return withStorage(name, Map.of());
   }
 
-  /** Chooses the storage engine and its settings. */
+  /** Chooses the storage engine and its settings. A second call for that engine adds settings. */
   public EmbeddedSetup withStorage(String name, Map<String, String> settings) {
+    boolean same = requireNonNull(name, "storage").equals(options.storage);
+    Map<String, String> all = new HashMap<>(same ? options.storageSettings : Map.of());
+    all.putAll(settings);
     return edit(
         copy -> {
-          copy.storage = requireNonNull(name, "storage");
-          copy.storageSettings = Map.copyOf(settings);
+          copy.storage = name;
+          copy.storageSettings = Map.copyOf(all);
         });
   }
 

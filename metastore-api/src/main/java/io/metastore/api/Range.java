@@ -79,6 +79,11 @@ public record Range(
   public record Revisions(long min, long max) {
     /** All revisions. */
     public static final Revisions ALL = new Revisions(0, 0);
+
+    private Revisions within(Revisions other) {
+      long last = max == 0 || other.max == 0 ? max + other.max : Math.min(max, other.max);
+      return new Revisions(Math.max(min, other.min), last);
+    }
   }
 
   /**
@@ -156,15 +161,27 @@ public record Range(
     return new Range(keys, limit, revision, sort, fetch, Consistency.SERIALIZABLE, filter);
   }
 
-  /** Returns the same read, restricted to keys whose last put was in these revisions. */
+  /** Returns the same read, further restricted to keys whose last put was in these revisions. */
   public Range modifiedIn(Revisions revisions) {
     return new Range(
-        keys, limit, revision, sort, fetch, consistency, new Filter(revisions, filter.created()));
+        keys,
+        limit,
+        revision,
+        sort,
+        fetch,
+        consistency,
+        new Filter(filter.modified().within(revisions), filter.created()));
   }
 
-  /** Returns the same read, restricted to keys that were created in these revisions. */
+  /** Returns the same read, further restricted to keys that were created in these revisions. */
   public Range createdIn(Revisions revisions) {
     return new Range(
-        keys, limit, revision, sort, fetch, consistency, new Filter(filter.modified(), revisions));
+        keys,
+        limit,
+        revision,
+        sort,
+        fetch,
+        consistency,
+        new Filter(filter.modified(), filter.created().within(revisions)));
   }
 }

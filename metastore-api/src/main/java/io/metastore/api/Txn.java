@@ -1,6 +1,8 @@
 package io.metastore.api;
 
 import io.metastore.api.host.CheckReturnValue;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -40,15 +42,21 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
     return new Txn(List.of(compares), List.of(), List.of());
   }
 
-  /** Returns the same transaction with these operations for the case that all conditions hold. */
+  /** Returns the same transaction with more operations for the case that all conditions hold. */
   public Txn then(Operation... operations) {
-    return new Txn(compares, List.of(operations), failure);
+    return new Txn(compares, joined(success, operations), failure);
   }
 
   /**
-   * Returns the same transaction with these operations for the case that a condition does not hold.
+   * Returns the same transaction with more operations for the case that a condition does not hold.
    */
   public Txn otherwise(Operation... operations) {
-    return new Txn(compares, success, List.of(operations));
+    return new Txn(compares, success, joined(failure, operations));
+  }
+
+  private static List<Operation> joined(List<Operation> first, Operation... more) {
+    List<Operation> all = new ArrayList<>(first);
+    Collections.addAll(all, more);
+    return all;
   }
 }

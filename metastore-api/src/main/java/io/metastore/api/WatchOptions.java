@@ -29,14 +29,31 @@ public record WatchOptions(
     return new WatchOptions(keys, revision, puts, deletes, previous);
   }
 
-  /** Returns these options without deletions. */
+  /**
+   * Returns these options without deletions.
+   *
+   * @throws IllegalArgumentException if they are without puts already
+   */
   public WatchOptions putsOnly() {
+    requireLeft(puts);
     return new WatchOptions(keys, startRevision, true, false, previous);
   }
 
-  /** Returns these options without puts. */
+  /**
+   * Returns these options without puts.
+   *
+   * @throws IllegalArgumentException if they are without deletions already
+   */
   public WatchOptions deletesOnly() {
+    requireLeft(deletes);
     return new WatchOptions(keys, startRevision, false, true, previous);
+  }
+
+  private static void requireLeft(boolean delivered) {
+    if (!delivered) {
+      throw new IllegalArgumentException(
+          "putsOnly and deletesOnly exclude each other: call neither to get both kinds of changes");
+    }
   }
 
   /**

@@ -174,4 +174,14 @@ final class SetupTest {
       }
     }
   }
+
+  @Test
+  void endpointWithoutASchemeIsRefusedWithTheRightForm() {
+    Exception refused =
+        assertThrows(
+            IllegalArgumentException.class, () -> Metastore.remote("127.0.0.1:2379").options());
+    assertEquals(
+        "127.0.0.1:2379 is not of the form http://host:port or https://host:port",
+        refused.getMessage());
+  }
 }

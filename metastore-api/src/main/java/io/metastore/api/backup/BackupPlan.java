@@ -12,6 +12,7 @@ import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,10 +98,14 @@ public final class BackupPlan {
         target, between, List.of(), logInterval, retention, kept, restoresLostCluster);
   }
 
-  /** Returns this plan with a snapshot at each of these times of the day, in UTC. */
+  /**
+   * Returns this plan with a snapshot at each of these times of the day, in UTC. A second call adds
+   * times.
+   */
   public BackupPlan dailyAt(List<LocalTime> timesOfDay) {
     require(!timesOfDay.isEmpty(), "name at least one time of the day");
-    List<LocalTime> sorted = timesOfDay.stream().sorted().distinct().toList();
+    List<LocalTime> sorted =
+        Stream.concat(times.stream(), timesOfDay.stream()).sorted().distinct().toList();
     return new BackupPlan(
         target, Duration.ofDays(1), sorted, logInterval, retention, kept, restoresLostCluster);
   }

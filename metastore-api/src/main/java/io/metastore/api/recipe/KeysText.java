@@ -3,11 +3,12 @@ package io.metastore.api.recipe;
 import io.metastore.api.Bytes;
 import io.metastore.api.Keys;
 
-/** Words for a selection of keys, in the log. */
-final class KeysText {
+/** Words for a selection of keys, in messages. */
+public final class KeysText {
   private KeysText() {}
 
-  static String of(Keys keys) {
+  /** Returns words such as "the prefix /app/". */
+  public static String of(Keys keys) {
     return switch (keys) {
       case Keys.One(Bytes key) -> "the key " + key;
       case Keys.From(Bytes from) ->

@@ -114,6 +114,8 @@ abstract class AccessControlContract {
       app.put("/app/", "first key");
       assertFails(ErrorCode.PERMISSION_DENIED, () -> app.put("/app0", "first key behind"));
       assertFails(ErrorCode.PERMISSION_DENIED, () -> app.get("/app/"));
+      String denied = assertThrows(RefusedException.class, () -> app.put("app/1", "")).toString();
+      assertTrue(denied.endsWith("permission denied (a put of the key app/1)"), denied);
       assertFails(ErrorCode.PERMISSION_DENIED, () -> app.admin().access().addRole("mine"));
       access().revokeRole("app", "writer");
       assertFails(ErrorCode.PERMISSION_DENIED, () -> app.put("/app/", "revoked"));

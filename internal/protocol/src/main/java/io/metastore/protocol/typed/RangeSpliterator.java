@@ -22,6 +22,7 @@ import java.util.stream.StreamSupport;
  */
 final class RangeSpliterator extends Spliterators.AbstractSpliterator<KeyValue> {
   private final RangePieces keys;
+  private final Range range;
   private final Duration timeout;
   private final Revisions modified;
   private final Revisions created;
@@ -32,6 +33,7 @@ final class RangeSpliterator extends Spliterators.AbstractSpliterator<KeyValue> 
   private RangeSpliterator(RangePieces keys, Range range, Duration timeout) {
     super(Long.MAX_VALUE, Spliterator.ORDERED | Spliterator.NONNULL | Spliterator.IMMUTABLE);
     this.keys = keys;
+    this.range = range;
     this.timeout = timeout;
     this.modified = range.filter().modified();
     this.created = range.filter().created();
@@ -46,7 +48,15 @@ final class RangeSpliterator extends Spliterators.AbstractSpliterator<KeyValue> 
     if (!range.sort().equals(Range.Sort.BY_KEY) || range.fetch() == Range.Fetch.COUNT) {
       throw new IllegalArgumentException("a stream returns entries in key order only: " + range);
     }
-    Range all = range.modifiedIn(Revisions.ALL).createdIn(Revisions.ALL);
+    Range all =
+        new Range(
+            range.keys(),
+            range.limit(),
+            range.revision(),
+            range.sort(),
+            range.fetch(),
+            range.consistency(),
+            Range.Filter.NONE);
     RangePieces keys =
         port.rangeStream(ToMessages.range(all.equals(range) ? range : all.limit(0)), timeout);
     return StreamSupport.stream(new RangeSpliterator(keys, range, timeout), false);
@@ -66,7 +76,9 @@ final class RangeSpliterator extends Spliterators.AbstractSpliterator<KeyValue> 
       if (last) {
         return false;
       }
-      RangeResponse next = Responses.awaitRead(keys.next(), timeout).getRangeResponse();
+      RangeResponse next =
+          RefusalDetails.during(range, () -> Responses.awaitRead(keys.next(), timeout))
+              .getRangeResponse();
       last = next.hasHeader();
       piece = next.getKvsList().iterator();
     }

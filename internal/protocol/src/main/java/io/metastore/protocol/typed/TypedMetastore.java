@@ -145,7 +145,8 @@ public final class TypedMetastore implements RecipeStore {
 
   @Override
   public RangeResult range(Range range) {
-    return FromMessages.range(calls.call(Call.RANGE, ToMessages.range(range)));
+    return FromMessages.range(
+        RefusalDetails.during(range, () -> calls.call(Call.RANGE, ToMessages.range(range))));
   }
 
   @Override
@@ -156,17 +157,21 @@ public final class TypedMetastore implements RecipeStore {
 
   @Override
   public PutResult put(Put put) {
-    return FromMessages.put(calls.call(Call.PUT, ToMessages.put(put)));
+    return FromMessages.put(
+        RefusalDetails.during(put, () -> calls.call(Call.PUT, ToMessages.put(put))));
   }
 
   @Override
   public DeleteResult delete(Delete delete) {
-    return FromMessages.delete(calls.call(Call.DELETE_RANGE, ToMessages.delete(delete)));
+    return FromMessages.delete(
+        RefusalDetails.during(
+            delete, () -> calls.call(Call.DELETE_RANGE, ToMessages.delete(delete))));
   }
 
   @Override
   public TxnResult txn(Txn txn) {
-    return FromMessages.txn(calls.call(Call.TXN, ToMessages.txn(txn)));
+    return FromMessages.txn(
+        RefusalDetails.during(txn, () -> calls.call(Call.TXN, ToMessages.txn(txn))));
   }
 
   @Override

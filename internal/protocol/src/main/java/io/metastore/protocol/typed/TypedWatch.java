@@ -1,5 +1,6 @@
 package io.metastore.protocol.typed;
 
+import io.metastore.api.Keys;
 import io.metastore.api.Watch;
 import io.metastore.api.WatchEvent;
 import io.metastore.api.WatchOptions;
@@ -9,6 +10,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.host.LastingLog;
 import io.metastore.api.host.TaskErrors;
+import io.metastore.api.recipe.KeysText;
 import io.metastore.core.message.Event;
 import io.metastore.core.message.WatchProgressRequest;
 import io.metastore.core.message.WatchRequest;
@@ -65,6 +67,7 @@ final class TypedWatch implements Watch {
   // True if that action has failed, and so runs again at any response.
   private volatile boolean unreported;
 
+  private final Keys keys;
   private final boolean fromNow;
   private final boolean fragments;
   private final Consumer<TypedWatch> onEnd;
@@ -77,6 +80,7 @@ final class TypedWatch implements Watch {
     this.fragments = fragments;
     this.revision = Math.max(0, options.startRevision() - 1);
     this.received = revision;
+    this.keys = options.keys();
     this.fromNow = options.startRevision() == 0;
     this.onEnd = onEnd;
     this.stream = port.watch(new Receiver());
@@ -333,15 +337,17 @@ final class TypedWatch implements Watch {
     return response.getHeader().getRevision();
   }
 
-  private static WatchOutcome outcomeOf(WatchResponse response) {
+  private WatchOutcome outcomeOf(WatchResponse response) {
     if (response.getCompactRevision() != 0) {
       return new WatchOutcome.Compacted(response.getCompactRevision());
     }
     String reason = response.getCancelReason();
     int text = reason.indexOf(ETCD);
     ErrorCode code = text < 0 ? ErrorCode.WATCH_CANCELED : ErrorCode.ofText(reason.substring(text));
+    String details =
+        code == ErrorCode.PERMISSION_DENIED ? " (a watch of " + KeysText.of(keys) + ")" : "";
     return new WatchOutcome.Failed(
-        MetastoreException.of(code, reason.isEmpty() ? code.text() : reason));
+        MetastoreException.of(code, (reason.isEmpty() ? code.text() : reason) + details));
   }
 
   /** Receiver of the stream's messages. The stream makes one call at a time. */

@@ -83,7 +83,7 @@ final class ClusterFailures {
       case ROOT_ROLE_NOT_EXIST -> "run `metastore user grant root root`";
       case LEARNER_NOT_READY -> "try again when `metastore status` shows no lag";
       case MEMBER_NOT_ENOUGH_STARTED, UNHEALTHY -> "see `metastore status`";
-      case REQUEST_TOO_LARGE -> "the limit is the server's --max-request-bytes";
+
       default -> "";
     };
   }

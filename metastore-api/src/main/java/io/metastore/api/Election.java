@@ -135,6 +135,33 @@ public abstract class Election {
       String value, Consumer<Leadership> onElected, Runnable onDeposed);
 
   /**
+   * Like {@link #join(String, Consumer, Runnable)}, with work that may throw {@link
+   * InterruptedException}. A lambda selects this method.
+   */
+  public final ElectionCandidate join(String value, Work onElected, Runnable onDeposed) {
+    return join(value, (Consumer<Leadership>) onElected, onDeposed);
+  }
+
+  /** Work of a leader, which may block. It is interrupted when the leadership ends. */
+  @FunctionalInterface
+  public interface Work extends Consumer<Leadership> {
+    /**
+     * Does the work. An {@link InterruptedException} ends the leadership, unless that has ended.
+     */
+    void lead(Leadership leadership) throws InterruptedException;
+
+    /** Calls {@link #lead}. After an {@link InterruptedException}, the thread is interrupted. */
+    @Override
+    default void accept(Leadership leadership) {
+      try {
+        lead(leadership);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /**
    * Waits until this candidate wins, on a lease that ends with the leadership. If this program
    * dies, <b>the failover takes 60 seconds</b>, or the time of {@link #withTtl}.
    *

@@ -188,8 +188,10 @@ public final class TestStore implements AutoCloseable {
   }
 
   /**
-   * Advances the time of all leases. Leases whose TTL has passed then end within half a second,
-   * unless a client renews them before. One call skips at most 100 years.
+   * Advances the time of all leases, as if every client had been paused for that long. Leases whose
+   * TTL has passed then end within half a second. <b>That includes the leases of live clients</b>,
+   * so leaders are deposed, and locks are lost. To end the lease of only one holder, use {@link
+   * Metastore#revokeLease}. One call skips at most 100 years.
    */
   public void skipLeaseTime(Duration time) {
     Duration skipped = time.compareTo(SKIP_MAX) > 0 ? SKIP_MAX : time;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Bytes;
 import io.metastore.api.Election;
+import io.metastore.api.ElectionCandidate;
 import io.metastore.api.KeyValue;
 import io.metastore.api.Keys;
 import io.metastore.api.Lease;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -191,6 +193,25 @@ abstract class LockAndElectionContract extends TransactionContract {
       }
       assertTrue(election.tryCampaign(other, "two", Duration.ofSeconds(SOON_SECONDS)).isPresent());
     }
+  }
+
+  @Test
+  void leadersWorkMayBlockUntilItIsInterrupted() throws Exception {
+    CountDownLatch working = new CountDownLatch(1);
+    CountDownLatch deposed = new CountDownLatch(1);
+    ElectionCandidate me =
+        store
+            .election(name)
+            .join(
+                "me",
+                term -> {
+                  working.countDown();
+                  new CountDownLatch(1).await();
+                },
+                deposed::countDown);
+    working.await();
+    me.close();
+    assertEquals(0, deposed.getCount());
   }
 
   @Test

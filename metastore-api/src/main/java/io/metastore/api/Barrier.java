@@ -14,10 +14,9 @@ import java.util.OptionalLong;
  * long round = store.barrier("/barriers/import", 3).await();
  * }</pre>
  *
- * <p>Each call is one party, with a lease of its own and a key below {@code name + "/"}. Nothing
- * else may be stored there. A party that dies while it waits counts until its lease ends, by
- * default after 60 seconds. A party keeps its place during an outage while its lease lives.
- * Thread-safe.
+ * <p>Each call is one party, with a lease of its own and a key below {@code name + "/"}. A party
+ * that dies while it waits counts until its lease ends, by default after 60 seconds. A party keeps
+ * its place during an outage while its lease lives. Thread-safe.
  */
 public abstract class Barrier {
 

@@ -22,8 +22,8 @@ import java.time.Duration;
  * <p>Fencing tokens grow in the same order. A writer's token is higher than those of all earlier
  * holders, and lower than those of all later ones.
  *
- * <p>The keys are below {@code name + "/read/"} and {@code name + "/write/"}. Nothing else may be
- * stored below {@code name + "/"}. Thread-safe.
+ * <p>The keys are below {@code name + "/read/"} and {@code name + "/write/"}. A plain lock of the
+ * same name waits for both sides. Thread-safe.
  */
 public abstract class FairReadWriteLock {
 

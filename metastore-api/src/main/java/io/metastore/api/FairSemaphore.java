@@ -16,8 +16,8 @@ import java.util.Optional;
  * }</pre>
  *
  * <p>All clients must use the same number of permits. Each call has a lease of its own and a key
- * below {@code name + "/"}. Nothing else may be stored there. The permit of a client that has died
- * is free after the TTL, by default 60 seconds. Thread-safe.
+ * below {@code name + "/"}. The permit of a client that has died is free after the TTL, by default
+ * 60 seconds. Thread-safe.
  */
 public abstract class FairSemaphore {
 

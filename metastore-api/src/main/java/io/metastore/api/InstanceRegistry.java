@@ -7,7 +7,9 @@ import java.util.function.Consumer;
 
 /**
  * Registry of the live instances of a service. Each instance has the key {@code name + "/" + id} on
- * a lease. An instance that dies or is cut off disappears after the TTL, by default 10 seconds.
+ * a lease. A slash in an id is stored as {@code %2F}, because deeper keys belong to the registries
+ * of longer names. An instance that dies or is cut off disappears after the TTL, by default 10
+ * seconds.
  *
  * <pre>{@code
  * InstanceRegistry registry = store.registry("/services/billing");

@@ -333,8 +333,8 @@ public interface Metastore extends AutoCloseable {
   /**
    * Returns a view of the keys below a prefix, which must not be empty. All calls and recipes of
    * the view add the prefix to their keys, and remove it from their results. Revisions, leases,
-   * {@link #compact} and {@link #admin()} are those of the whole store. Closing the view closes the
-   * store.
+   * {@link #compact} and {@link #admin()} are those of the whole store. Closing the view has no
+   * effect: close the store itself.
    */
   @CheckReturnValue
   Metastore namespace(String prefix);

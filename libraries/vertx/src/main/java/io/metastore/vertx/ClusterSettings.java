@@ -160,9 +160,11 @@ final class ClusterSettings {
   /**
    * Store of the settings.
    *
+   * @param whole the store to close
+   * @param store the same within the namespace of the settings
    * @param setup null for a store on servers
    */
-  record Opened(Metastore store, @Nullable EmbeddedSetup setup) {
+  record Opened(Metastore whole, Metastore store, @Nullable EmbeddedSetup setup) {
     /** Returns the host at which the other members reach an embedded member. */
     Optional<String> peerHost() {
       if (setup == null) {
@@ -192,7 +194,7 @@ final class ClusterSettings {
     EmbeddedSetup setup = values.containsKey("endpoints") ? null : ofEmbedded.apply(embedded());
     Metastore store = setup == null ? ofRemote.apply(remote()).connect() : setup.open();
     String namespace = values.get("namespace");
-    return new Opened(namespace == null ? store : store.namespace(namespace), setup);
+    return new Opened(store, namespace == null ? store : store.namespace(namespace), setup);
   }
 
   private RemoteSetup remote() {

@@ -57,6 +57,8 @@ public final class MetastoreClusterManager implements ClusterManager {
   private volatile @Nullable JoinedNode node;
   private volatile @Nullable String peerHost;
   private volatile @Nullable Metastore inUse;
+  // The store that this manager has opened and must close. The one in use may be a namespace of it.
+  private volatile @Nullable Metastore owned;
   // The program sets these two before Vert.x starts.
   private volatile UnaryOperator<EmbeddedSetup> ofEmbedded = setup -> setup;
   private volatile UnaryOperator<RemoteSetup> ofRemote = setup -> setup;
@@ -180,8 +182,9 @@ public final class MetastoreClusterManager implements ClusterManager {
       peerHost = patiently(timeout, own::peerHost).orElse(null);
       node = enter(instance, store, ttl, timeout);
       inUse = store;
+      owned = own.whole();
     } catch (RuntimeException | Error e) {
-      store.close();
+      own.whole().close();
       throw e;
     }
   }
@@ -220,7 +223,8 @@ public final class MetastoreClusterManager implements ClusterManager {
 
   private void exit() {
     JoinedNode leaving = node;
-    Metastore store = given == null ? inUse : null;
+    Metastore store = owned;
+    owned = null;
     node = null;
     inUse = null;
     try (store) {

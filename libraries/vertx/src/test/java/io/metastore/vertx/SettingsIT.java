@@ -149,7 +149,7 @@ final class SettingsIT {
       Properties settings =
           properties("endpoints=" + test.endpoint(), "username=root", "password=secret");
       try (Metastore store =
-          new ClusterSettings(settings).open(same -> same, same -> same).store()) {
+          new ClusterSettings(settings).open(same -> same, same -> same).whole()) {
         assertFalse(Await.answer("a read", () -> store.get("key")).isPresent());
       }
 

@@ -133,9 +133,20 @@ final class Contender {
    * @throws RefusedException if the place is lost
    */
   TxnResult readInPlace(Place place, Range... ranges) {
-    TxnResult now = persistently(() -> store.txn(Txn.when(place.stillTaken()).then(ranges)));
+    Txn read = Txn.when(place.stillTaken()).then(ranges).then(Range.of(key));
+    TxnResult now = persistently(() -> readAndRepair(place, read));
     if (!now.succeeded() || !lease.isAlive()) {
       throw place.lost();
+    }
+    return now;
+  }
+
+  private TxnResult readAndRepair(Place place, Txn read) {
+    TxnResult now = store.txn(read);
+    if (now.succeeded()) {
+      now.range(read.success().size() - 1)
+          .first()
+          .ifPresent(own -> place.returnToLease(store, own));
     }
     return now;
   }
@@ -183,6 +194,9 @@ final class Contender {
     boolean used = held || created || unanswered;
     if (shared == null) {
       Background.despiteInterrupt(lease::close);
+      if (place != null) {
+        place.removeIfDetached(store);
+      }
     } else if (place != null) {
       Background.despiteInterrupt(() -> shared.end(lease, used, () -> place.delete(store)));
     } else if (Thread.currentThread().isInterrupted() || session.isClosing()) {
@@ -271,6 +285,7 @@ final class Contender {
   }
 
   private boolean await(Place place, WatchOptions options, Predicate<WatchEvent> awaited) {
+    Watch edits = null;
     try (Watch watch = store.watch(options)) {
       watching = watch;
       // After the assignment: either this throws, or wake() closes the watch.
@@ -294,8 +309,22 @@ final class Contender {
             case WatchOutcome.Failed(MetastoreException cause) -> throw cause.withCallerTrace();
           };
         }
+        // Only a long wait watches its own key, which a put by hand may take off its lease.
+        if (edits == null && event.isEmpty() && left() > 0) {
+          edits =
+              store.watch(
+                  WatchOptions.of(Keys.one(key)).from(options.startRevision() + 1).putsOnly());
+        }
+        if (edits != null
+            && (edits.poll(Duration.ZERO).isPresent() || edits.outcome().isPresent())) {
+          return true;
+        }
       }
       return false;
+    } finally {
+      if (edits != null) {
+        edits.close();
+      }
     }
   }
 

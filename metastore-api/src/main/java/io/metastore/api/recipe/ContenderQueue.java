@@ -22,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,9 +79,9 @@ final class ContenderQueue {
   }
 
   private final RecipeHost store;
-  private final Bytes prefix;
-  // Prefix of the keys behind which a contender waits, if they were created before its own.
-  private final Bytes rivals;
+  private final QueueKeys own;
+  // The keys behind which a contender waits, if they were created before its own.
+  private final QueueKeys rivals;
   private final Duration ttl;
   private final int width;
   private final @Nullable Consumer<KeyValue> checkOfOthers;
@@ -101,8 +102,8 @@ final class ContenderQueue {
       RecipeHost store, String name, int width, @Nullable Consumer<KeyValue> checkOfOthers) {
     this(
         store,
-        Bytes.of(Arguments.present(name, "name") + "/"),
-        Bytes.of(name + "/"),
+        QueueKeys.of(name, QueueKeys.Form.PLAIN),
+        QueueKeys.of(name, QueueKeys.Form.PLAIN),
         TTL,
         width,
         checkOfOthers);
@@ -110,27 +111,33 @@ final class ContenderQueue {
 
   private ContenderQueue(
       RecipeHost store,
-      Bytes prefix,
-      Bytes rivals,
+      QueueKeys own,
+      QueueKeys rivals,
       Duration ttl,
       int width,
       @Nullable Consumer<KeyValue> checkOfOthers) {
     this.store = store;
-    this.prefix = prefix;
+    this.own = own;
     this.rivals = rivals;
     this.ttl = ttl;
     this.width = width;
     this.checkOfOthers = checkOfOthers;
   }
 
+  /** Returns the queue of a lock, which includes both sides of a read-write lock of that name. */
+  static ContenderQueue ofLock(RecipeHost store, String name) {
+    QueueKeys keys = QueueKeys.of(name, QueueKeys.Form.LOCK);
+    return new ContenderQueue(store, keys, keys, TTL, 1, null);
+  }
+
   /** Returns the same queue with another TTL for the leases that it makes. */
   ContenderQueue withTtl(Duration other) {
-    return new ContenderQueue(store, prefix, rivals, Arguments.ttl(other), width, checkOfOthers);
+    return new ContenderQueue(store, own, rivals, Arguments.ttl(other), width, checkOfOthers);
   }
 
   /** Returns a queue with the same keys, whose contenders wait behind those of another queue. */
   ContenderQueue behind(ContenderQueue other) {
-    return new ContenderQueue(store, prefix, other.prefix, ttl, width, checkOfOthers);
+    return new ContenderQueue(store, own, other.own, ttl, width, checkOfOthers);
   }
 
   /**
@@ -140,7 +147,8 @@ final class ContenderQueue {
    */
   <T> T onNewLease(Bytes value, long nanos, Function<Contender, T> wait) {
     long start = System.nanoTime();
-    Contender contender = new Contender(store, prefix, store.lease(ttl), null, value, start, nanos);
+    Contender contender =
+        new Contender(store, own.prefix(), store.lease(ttl), null, value, start, nanos);
     return RecipeSession.of(store)
         .whileOpen(
             contender::wake,
@@ -165,7 +173,8 @@ final class ContenderQueue {
     Optional<Lease> spare =
         RecipeSession.of(store).spares().take(ttl, SpareLeases.GrantContext.of(store));
     if (spare.isPresent()) {
-      Contender contender = new Contender(store, prefix, spare.get(), null, value, start, nanos);
+      Contender contender =
+          new Contender(store, own.prefix(), spare.get(), null, value, start, nanos);
       try {
         return awaitFront(contender);
       } catch (RefusedException e) {
@@ -175,7 +184,8 @@ final class ContenderQueue {
         }
       }
     }
-    return awaitFront(new Contender(store, prefix, store.lease(ttl), null, value, start, nanos));
+    return awaitFront(
+        new Contender(store, own.prefix(), store.lease(ttl), null, value, start, nanos));
   }
 
   /**
@@ -188,8 +198,8 @@ final class ContenderQueue {
   Optional<Front> awaitFront(Lease lease, Bytes value, long nanos) {
     Arguments.present(lease, "lease");
     long start = System.nanoTime();
-    KeyClaim claim = KeyClaim.of(store, prefix, lease, isOfReaders(), nanos);
-    return awaitFront(new Contender(store, prefix, lease, claim, value, start, nanos));
+    KeyClaim claim = KeyClaim.of(store, own.prefix(), lease, isOfReaders(), nanos);
+    return awaitFront(new Contender(store, own.prefix(), lease, claim, value, start, nanos));
   }
 
   /** Grants a lease with the queue's TTL. */
@@ -200,7 +210,8 @@ final class ContenderQueue {
   /** Waits without a limit until the place is at the front, on a lease that ends with the place. */
   Front awaitFrontOwning(Lease lease, Bytes value) {
     return awaitFront(
-            new Contender(store, prefix, lease, null, value, System.nanoTime(), Long.MAX_VALUE))
+            new Contender(
+                store, own.prefix(), lease, null, value, System.nanoTime(), Long.MAX_VALUE))
         .orElseThrow();
   }
 
@@ -247,12 +258,12 @@ final class ContenderQueue {
 
   /** Returns true if the contenders do not wait for each other. */
   private boolean isOfReaders() {
-    return !prefix.startsWith(rivals);
+    return !own.prefix().startsWith(rivals.prefix());
   }
 
   private Optional<Front> advanceInView(Contender contender, QueueView view) {
     // A writer joins at once, because later readers would pass it.
-    Place place = prefix.equals(rivals) ? contender.joinInView(view) : contender.join().place();
+    Place place = own.equals(rivals) ? contender.joinInView(view) : contender.join().place();
     OptionalLong first = contender.awaitFirst(view, place);
     return first.isPresent()
         ? Optional.of(hold(contender, place, first.getAsLong()))
@@ -265,7 +276,7 @@ final class ContenderQueue {
   }
 
   private Range lastRivals() {
-    return Range.of(Keys.prefix(rivals)).descending(SortBy.CREATE_REVISION).limit(width);
+    return Range.of(rivals.all()).descending(SortBy.CREATE_REVISION).limit(width);
   }
 
   private Optional<Front> advanceByReads(
@@ -273,14 +284,20 @@ final class ContenderQueue {
     Range nearest = lastRivals().createdIn(new Revisions(0, place.revision() - 1));
     TxnResult now = firstRead != null ? firstRead : contender.readInPlace(place, nearest);
     while (true) {
-      List<KeyValue> ahead = now.range(0).entries();
+      List<KeyValue> ahead =
+          rivals
+              .first(
+                  width,
+                  now.range(0),
+                  limit -> contender.readInPlace(place, nearest.limit(limit)).range(0))
+              .entries();
       if (checkOfOthers != null) {
         ahead.forEach(checkOfOthers);
       }
       if (ahead.size() < width) {
         return Optional.of(hold(contender, place, now.revision()));
       }
-      if (!contender.awaitDeletion(place, ahead, Keys.prefix(rivals), now.revision())) {
+      if (!contender.awaitDeletion(place, ahead, rivals.all(), now.revision())) {
         return Optional.empty();
       }
       now = contender.readInPlace(place, nearest);
@@ -306,17 +323,23 @@ final class ContenderQueue {
 
   /** Reads the first entry. */
   RangeResult front() {
-    return store.range(inOrder().limit(1));
+    LongFunction<RangeResult> read = limit -> store.range(inOrder().limit(limit));
+    return own.first(1, read.apply(1), read);
   }
 
-  /** Selects the entries of all contenders, beginning with the first. */
+  /** Returns the contenders in the result of a read of {@link #inOrder()}. */
+  List<KeyValue> contenders(RangeResult all) {
+    return own.contenders(all.entries());
+  }
+
+  /** Selects all entries below the name, beginning with the oldest. */
   Range inOrder() {
     return Range.of(allKeys()).ascending(SortBy.CREATE_REVISION);
   }
 
   /** Returns the name that the program has given, for the log. */
   String name() {
-    byte[] bytes = prefix.toByteArray();
+    byte[] bytes = own.prefix().toByteArray();
     return Bytes.copyOf(Arrays.copyOf(bytes, bytes.length - 1)).toString();
   }
 
@@ -324,8 +347,8 @@ final class ContenderQueue {
     return RecipeSession.of(store);
   }
 
-  /** Selects the keys of all contenders. */
+  /** Selects all keys below the name. */
   Keys allKeys() {
-    return Keys.prefix(prefix);
+    return own.all();
   }
 }

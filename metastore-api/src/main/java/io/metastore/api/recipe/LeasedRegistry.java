@@ -21,6 +21,7 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -75,27 +76,38 @@ final class LeasedRegistry extends InstanceRegistry {
   }
 
   private Put put(String id, String value) {
-    return Put.of(prefix + Arguments.notEmpty(id, "id"), Arguments.present(value, "value"));
+    // With a slash, the key would belong to the registry of a longer name.
+    String escaped =
+        Arguments.notEmpty(id, "id").replaceAll("%(?=2F|25)", "%25").replace("/", "%2F");
+    return Put.of(prefix + escaped, Arguments.present(value, "value"));
+  }
+
+  private String id(Bytes key) {
+    return key.utf8().substring(prefix.length()).replace("%2F", "/").replace("%25", "%");
+  }
+
+  private boolean isInstance(Bytes key) {
+    return key.utf8().indexOf('/', prefix.length()) < 0;
   }
 
   @Override
   public SortedMap<String, String> instances() {
     SortedMap<String, String> instances = new TreeMap<>();
     store.stream(Range.of(Keys.prefix(prefix)))
-        .forEach(
-            entry -> instances.put(entry.keyText().substring(prefix.length()), entry.valueText()));
+        .filter(entry -> isInstance(entry.key()))
+        .forEach(entry -> instances.put(id(entry.key()), entry.valueText()));
     return Collections.unmodifiableSortedMap(instances);
   }
 
   @Override
   public PrefixCache cache() {
-    return store.cache(prefix);
+    return new FilteredCache(store.cache(prefix), this::isInstance);
   }
 
   private static final class Presence extends Registration {
     private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
 
-    private record Entry(Lease lease, Tenure tenure) {}
+    private record Entry(Place place, Tenure tenure, AtomicBoolean left) {}
 
     private final RecipeHost store;
     private final Put put;
@@ -139,7 +151,7 @@ final class LeasedRegistry extends InstanceRegistry {
         TxnResult result = store.txn(Txn.when().then(put.withLease(lease), Range.of(put.key())));
         long created = result.range(1).first().orElseThrow().createRevision();
         Place place = new Place(put.key(), created, lease);
-        return new Entry(lease, Tenure.begin(store, place, result.revision()));
+        return new Entry(place, Tenure.begin(store, place, result.revision()), new AtomicBoolean());
       } catch (RuntimeException | Error e) {
         if (e instanceof OutOfMemoryError) {
           TaskErrors.awaitRoom();
@@ -173,7 +185,7 @@ final class LeasedRegistry extends InstanceRegistry {
           entry = enter(store, put, ttl, furtherKeys.andThen(lease -> requireOpen()));
           if (former != null) {
             // Afterwards: the key may still be on the former lease, and would vanish for a moment.
-            former.lease().close();
+            former.place().lease().close();
           }
           return true;
         } catch (MetastoreException e) {
@@ -226,7 +238,10 @@ final class LeasedRegistry extends InstanceRegistry {
       Entry last = entry;
       if (last != null) {
         last.tenure().release();
-        Background.despiteInterrupt(last.lease()::close);
+        Background.despiteInterrupt(last.place().lease()::close);
+        if (last.left().compareAndSet(false, true)) {
+          last.place().removeIfDetached(store);
+        }
       }
     }
   }

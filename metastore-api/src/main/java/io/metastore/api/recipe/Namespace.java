@@ -210,7 +210,7 @@ public final class Namespace implements RecipeStore {
 
   @Override
   public void close() {
-    store.close();
+    // A view owns nothing, and other parts of the program still use its store.
   }
 
   /** Watch whose events have the keys of the view. */

@@ -20,16 +20,16 @@ import java.util.regex.Pattern;
  */
 record QueueKeys(Bytes prefix, Form form) {
   /**
-   * A put by hand takes a key off its lease, but its holder still relies on it. Ids that a store
-   * chooses have at least this many digits, nearly always.
+   * A put by hand takes a key off its lease, but its holder still relies on it. Such a key counts
+   * if its id is as long as those that a store chooses. A time in milliseconds is not.
    */
-  private static final int CHOSEN_ID_DIGITS_MIN = 14;
+  private static final Pattern CHOSEN_ID = Pattern.compile(".{14,}|(?=.*[a-f]).{10,}");
 
   /** Form of the keys behind the prefix. */
   enum Form {
     /** Only the id. */
     PLAIN(""),
-    /** A lock and a read-write lock of the same name exclude each other. */
+    /** The id, also below a side of a read-write lock, which excludes the lock of its name. */
     LOCK("(?:write/|read/(?:[0-9]+/)?)?");
 
     private final Pattern pattern;
@@ -57,8 +57,7 @@ record QueueKeys(Bytes prefix, Form form) {
     }
     String id = key.group(1);
     boolean onItsLease = entry.lease() != 0 && id.equals(Long.toString(entry.lease(), 16));
-    boolean edited = entry.version() > 1 && id.length() >= CHOSEN_ID_DIGITS_MIN;
-    return onItsLease || edited;
+    return onItsLease || (entry.version() > 1 && CHOSEN_ID.matcher(id).matches());
   }
 
   /** Returns the contenders among some entries, in the same order. */

@@ -33,6 +33,7 @@ final class QueueView {
   /** Longest time for which a later call can pass a deferred join. */
   private static final Duration JOIN_DELAY_MAX = Duration.ofMillis(50);
 
+  private final QueueKeys queue;
   private final DeferredJoins joins = new DeferredJoins(JOIN_DELAY_MAX);
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition ending = lock.newCondition();
@@ -47,8 +48,13 @@ final class QueueView {
   // Written under lock.
   private volatile boolean ended;
 
+  QueueView(QueueKeys queue) {
+    this.queue = queue;
+  }
+
   /** Follows the queue until the copy is idle or in doubt. */
-  void follow(Metastore store, Keys all) {
+  void follow(Metastore store) {
+    Keys all = queue.all();
     try {
       RangeResult first = store.range(Range.of(all).ascending(Range.SortBy.CREATE_REVISION));
       change(first.revision(), () -> first.entries().forEach(this::add));
@@ -102,7 +108,14 @@ final class QueueView {
   }
 
   private void add(KeyValue entry) {
-    keys.put(entry.key(), entry.createRevision());
+    if (entry.lease() != 0 && queue.isContender(entry)) {
+      keys.put(entry.key(), entry.createRevision());
+    } else if (queue.isContender(entry)) {
+      // A put by hand has taken the key off its lease. Its waiter leaves the copy, and repairs
+      // that.
+      keys.put(entry.key(), 0L);
+      signal(entry.key());
+    }
   }
 
   private void apply(WatchEvent event) {

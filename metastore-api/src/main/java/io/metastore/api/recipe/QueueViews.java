@@ -1,7 +1,5 @@
 package io.metastore.api.recipe;
 
-import io.metastore.api.Bytes;
-import io.metastore.api.Keys;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,13 +10,13 @@ import java.util.function.Function;
  * followed the whole queue, each release would wake them all. Thread-safe.
  */
 final class QueueViews {
-  // Both by the prefix of the queue, with its namespaces.
-  private final Map<Bytes, Integer> calls = new ConcurrentHashMap<>();
-  private final Map<Bytes, QueueView> views = new ConcurrentHashMap<>();
+  // Both by the keys of the queue, with its namespaces.
+  private final Map<QueueKeys, Integer> calls = new ConcurrentHashMap<>();
+  private final Map<QueueKeys, QueueView> views = new ConcurrentHashMap<>();
 
   /** Runs a wait, with a view of the queue if other calls wait there too. */
-  <T> T during(RecipeHost store, Bytes prefix, Function<Optional<QueueView>, T> wait) {
-    Bytes whole = store.wholeKey(prefix);
+  <T> T during(RecipeHost store, QueueKeys queue, Function<Optional<QueueView>, T> wait) {
+    QueueKeys whole = new QueueKeys(store.wholeKey(queue.prefix()), queue.form());
     boolean alone = calls.merge(whole, 1, Integer::sum) == 1;
     try {
       return wait.apply(
@@ -30,13 +28,13 @@ final class QueueViews {
     }
   }
 
-  private QueueView start(RecipeHost store, Bytes whole) {
-    QueueView view = new QueueView();
+  private QueueView start(RecipeHost store, QueueKeys whole) {
+    QueueView view = new QueueView(whole);
     Background.start(
         "queue",
         () -> {
           try {
-            view.follow(store.wholeStore(), Keys.prefix(whole));
+            view.follow(store.wholeStore());
           } finally {
             views.remove(whole, view);
           }

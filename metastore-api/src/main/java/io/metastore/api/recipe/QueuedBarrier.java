@@ -78,7 +78,7 @@ final class QueuedBarrier extends Barrier {
             ? OptionalLong.of(own.modRevision())
             : OptionalLong.empty();
       }
-      List<KeyValue> round = nextRound(now.range(1).entries());
+      List<KeyValue> round = nextRound(queue.contenders(now.range(1)));
       if (round.size() == parties) {
         party.persistently(() -> store.txn(mark(round, PASSED)));
       } else if (!party.awaitChange(place, now.revision())) {

@@ -167,7 +167,7 @@ final class QueuedElection extends Election {
 
   @Override
   public List<KeyValue> candidates() {
-    return store.range(queue.inOrder()).entries();
+    return queue.contenders(store.range(queue.inOrder()));
   }
 
   @Override

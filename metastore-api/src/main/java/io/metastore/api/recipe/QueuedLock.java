@@ -13,7 +13,7 @@ final class QueuedLock extends Lock {
   private final ContenderQueue queue;
 
   QueuedLock(RecipeHost store, String name) {
-    this(new ContenderQueue(store, name));
+    this(ContenderQueue.ofLock(store, name));
   }
 
   QueuedLock(ContenderQueue queue) {
@@ -35,7 +35,7 @@ final class QueuedLock extends Lock {
 
     @Override
     public Compare stillHeld() {
-      return front.place().stillTaken();
+      return front.place().fence(front.store());
     }
 
     @Override

@@ -16,7 +16,7 @@ final class QueuedReadWriteLock extends FairReadWriteLock {
   }
 
   static FairReadWriteLock of(RecipeHost store, String name) {
-    ContenderQueue all = new ContenderQueue(store, Arguments.notEmpty(name, "name"));
+    ContenderQueue all = ContenderQueue.ofLock(store, Arguments.notEmpty(name, "name"));
     ContenderQueue readers = new ContenderQueue(store, name + "/read");
     ContenderQueue writers = new ContenderQueue(store, name + "/write");
     return new QueuedReadWriteLock(

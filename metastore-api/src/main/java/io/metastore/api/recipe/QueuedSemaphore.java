@@ -57,7 +57,7 @@ final class QueuedSemaphore extends FairSemaphore {
 
     @Override
     public Compare stillHeld() {
-      return front.place().stillTaken();
+      return front.place().fence(front.store());
     }
 
     @Override

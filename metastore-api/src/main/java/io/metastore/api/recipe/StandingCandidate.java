@@ -3,6 +3,7 @@ package io.metastore.api.recipe;
 import io.metastore.api.Bytes;
 import io.metastore.api.Election;
 import io.metastore.api.ElectionCandidate;
+import io.metastore.api.Lease;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.host.Arguments;
 import io.metastore.api.host.Backoff;
@@ -37,6 +38,7 @@ final class StandingCandidate extends ElectionCandidate {
   private volatile @Nullable Candidature candidature;
   private volatile Election.@Nullable Leadership leadership;
   private @Nullable MetastoreException failure;
+  private ContenderQueue.@Nullable Front lastWon;
   private boolean toldElected;
 
   private StandingCandidate(
@@ -104,7 +106,7 @@ final class StandingCandidate extends ElectionCandidate {
     leave();
     Backoff backoff = Backoff.forOutage();
     while (!closed) {
-      Candidature own = new Candidature(queue.name(), stopTimeout, session::resign);
+      Candidature own = new Candidature(queue.name(), stopTimeout, this::resign);
       candidature = own;
       try {
         campaignAndLead(own);
@@ -130,6 +132,7 @@ final class StandingCandidate extends ElectionCandidate {
       return;
     }
     ContenderQueue.Front front = queue.awaitFrontOwning(own.own(queue.newLease()), value);
+    lastWon = front;
     Election.Leadership won = new WonLeadership(front, own);
     failure = null;
     if (!own.win(front.tenure())) {
@@ -147,6 +150,13 @@ final class StandingCandidate extends ElectionCandidate {
         String leader = "the leader of the election " + queue.name();
         LOG.log(Level.WARNING, leader + " has failed, and resigns", e);
       }
+    }
+  }
+
+  private void resign(Lease lease) {
+    session.resign(lease);
+    if (lastWon != null) {
+      lastWon.place().removeIfDetached(lastWon.store());
     }
   }
 

@@ -6,6 +6,7 @@ import io.metastore.api.Range;
 import io.metastore.api.Txn;
 import io.metastore.api.TxnResult;
 import io.metastore.api.Watch;
+import io.metastore.api.WatchEvent;
 import io.metastore.api.WatchOptions;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
@@ -23,9 +24,9 @@ import java.util.function.Supplier;
  * Time during which a client has a {@link Place}. It ends once: the client releases the place, or
  * loses it.
  *
- * <p>One thread watches the key. Another one waits for the end of the lease, which needs no answer
- * from the store, so a call that hangs cannot delay the notice. The second thread starts when
- * somebody wants that notice. Thread-safe.
+ * <p>One thread watches the key, and puts it back on its lease after a put by hand. Another one
+ * waits for the end of the lease, which needs no answer from the store, so a call that hangs cannot
+ * delay the notice. The second thread starts when somebody wants that notice. Thread-safe.
  */
 final class Tenure {
   /**
@@ -184,22 +185,25 @@ final class Tenure {
     boolean warned = false;
     do {
       // Not from the next revision: Contender has the reason.
-      WatchOptions deletion = WatchOptions.of(Keys.one(place.key())).from(existed).deletesOnly();
-      try (Watch watch = store.watch(deletion)) {
+      try (Watch watch = store.watch(WatchOptions.of(Keys.one(place.key())).from(existed))) {
         while (watch.outcome().isEmpty() && watch.reconnections() == 0) {
-          if (watch.poll(Background.CHECK_INTERVAL).isPresent() || !isHeld()) {
+          WatchEvent event = watch.poll(Background.CHECK_INTERVAL).orElse(null);
+          if (event instanceof WatchEvent.Stored put) {
+            place.returnToLease(store, put.entry());
+          }
+          if (event instanceof WatchEvent.Deleted || !isHeld()) {
             end(State.LOST);
             return;
           }
         }
         // A compaction or a restore may have hidden the end of the key. The read makes the check
         // linearizable: without it, a member that lacks the key yet would report a loss.
-        TxnResult now =
-            store.txn(Txn.when(place.stillTaken()).then(Range.of(place.key()).countOnly()));
+        TxnResult now = store.txn(Txn.when(place.stillTaken()).then(Range.of(place.key())));
         if (!now.succeeded()) {
           end(State.LOST);
           return;
         }
+        now.range(0).first().ifPresent(entry -> place.returnToLease(store, entry));
         existed = now.revision();
       } catch (MetastoreException e) {
         if (Backoff.isStopped(e)) {

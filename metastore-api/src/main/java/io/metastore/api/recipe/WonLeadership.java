@@ -25,7 +25,7 @@ final class WonLeadership extends Election.Leadership implements FrontHolder {
 
   @Override
   public Compare stillLeading() {
-    return front.place().stillTaken();
+    return front.place().fence(front.store());
   }
 
   @Override

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.metastore.api.Bytes;
-import io.metastore.api.Keys;
 import io.metastore.api.Lease;
 import io.metastore.api.Metastore;
 import io.metastore.api.RangeResult;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 final class QueueViewTest {
-  private final QueueView view = new QueueView();
+  private final QueueView view = new QueueView(QueueKeys.of("lock", QueueKeys.Form.LOCK));
 
   private static <T> T fake(Class<T> type, InvocationHandler calls) {
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, calls));
@@ -43,8 +42,7 @@ final class QueueViewTest {
     view.follow(
         fake(
             Metastore.class,
-            (proxy, method, arguments) -> method.getName().equals("range") ? empty : watch),
-        Keys.prefix("lock/"));
+            (proxy, method, arguments) -> method.getName().equals("range") ? empty : watch));
   }
 
   private void assertThatNobodyWaits() {

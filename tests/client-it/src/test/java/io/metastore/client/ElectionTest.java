@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.api.Bytes;
 import io.metastore.api.Election;
 import io.metastore.api.Metastore;
 import io.metastore.api.Put;
@@ -20,6 +19,7 @@ import io.metastore.api.recipe.RecipeStore;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -104,8 +104,8 @@ final class ElectionTest {
   }
 
   private void stand(String value) {
-    Bytes key = Bytes.of(NAME + "/1");
-    store.put(Put.of(key, Bytes.of(value)));
+    long lease = store.leases().isEmpty() ? store.grantLease(1, Duration.ofHours(1)) : 1;
+    store.put(Put.of(NAME + "/1", value).withLease(lease));
   }
 
   @Test

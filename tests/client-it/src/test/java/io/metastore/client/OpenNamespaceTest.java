@@ -36,6 +36,7 @@ final class OpenNamespaceTest extends RecipeContract {
 
   @Override
   Metastore openAnother() {
-    return Patient.inMemory().open().namespace("/view/");
+    // Not a namespace, because the test closes it.
+    return Patient.inMemory().open();
   }
 }

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.function.Executable;
 
 /** Contract of the recipes, for every kind of store. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-abstract class RecipeContract extends ReadWriteLockAndBarrierContract {
+abstract class RecipeContract extends OwnKeysContract {
   private static final Duration LONG = Duration.ofMinutes(2);
 
   private final String root = "/" + UUID.randomUUID();

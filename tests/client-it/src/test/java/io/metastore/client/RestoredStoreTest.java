@@ -52,7 +52,7 @@ final class RestoredStoreTest {
     Metastore server =
         Patient.inMemory().asMember("a", Map.of("a", peer), token).servingClients(address).open();
     server.put("/c/a", value);
-    server.put("/leader/1", value);
+    ForeignContender.join(server, "/leader", 1, value);
     for (int i = 0; i < furtherWrites; i++) {
       server.put("/other", "");
     }

@@ -199,7 +199,7 @@ final class SharedLeasesTest {
   @Test
   void waiterWhoseKeyIsDeletedWithThoseAheadDoesNotWin() {
     Lock inView = store.namespace("/n").lock("/l");
-    store.put("/n/l/0", "");
+    ForeignContender.join(store, "/n/l", 1, "");
     List<Future<Lock.Held>> waiters = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       waiters.add(queued(store, inView::acquire));
@@ -216,7 +216,7 @@ final class SharedLeasesTest {
       Lease lease = leaving.lease(LONG);
       Lock taken = leaving.lock("/l").withTtl(LONG);
       Lock.Held held = taken.acquire();
-      server.put("/s/0", "1");
+      ForeignContender.join(server, "/s", 1, "1");
       List<Future<?>> waiters =
           List.of(
               queued(server, taken::acquire),

@@ -41,6 +41,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -124,6 +125,7 @@ abstract class TransactionContract extends LimitsContract {
   }
 
   @Test
+  @Tag("long")
   void listOfMoreKeysThanARequestHasConditionsNoticesEachChange() {
     TypedKeys<Long> numbers = numbers();
     for (int hundred = 0; hundred < 45; hundred++) {

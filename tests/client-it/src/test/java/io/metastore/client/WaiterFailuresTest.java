@@ -62,7 +62,7 @@ final class WaiterFailuresTest {
 
   @Test
   void partyThatLeavesBeforeTheMarkCompletesNoRound() {
-    real.put("/b/1", "2");
+    ForeignContender.join(real, "/b", 1, "2");
     script.next("txn", Callable::call);
     script.next("txn", Callable::call);
     script.next(
@@ -77,10 +77,8 @@ final class WaiterFailuresTest {
   @Test
   void largestRoundFitsATransaction() {
     for (int i = 1; i < Barrier.PARTIES_MAX; i++) {
-      var unused = real.async().put("/b/" + i, Integer.toString(Barrier.PARTIES_MAX));
+      ForeignContender.join(real, "/b", i, Integer.toString(Barrier.PARTIES_MAX));
     }
-    Range all = Range.of(Keys.all()).countOnly();
-    Await.until("the parties", () -> real.range(all).count() == Barrier.PARTIES_MAX - 1);
     assertTrue(real.barrier("/b", Barrier.PARTIES_MAX).tryAwait(Duration.ZERO).isPresent());
   }
 

@@ -131,7 +131,12 @@ final class ServiceCatalog implements AutoCloseable {
     String[] nameAndId = entry.keyText().split("/", 2);
     return nameAndId.length < 2 || nameAndId[0].isEmpty()
         ? Optional.empty()
-        : InstanceUrl.parse(nameAndId[0], nameAndId[1], entry.valueText());
+        : InstanceUrl.parse(nameAndId[0], unescaped(nameAndId[1]), entry.valueText());
+  }
+
+  /** A registry escapes the slashes of an id. */
+  private static String unescaped(String id) {
+    return id.replace("%2F", "/").replace("%25", "%");
   }
 
   @Override

@@ -81,8 +81,10 @@ record StoreHold(Metastore store, Lease lease, Lock.Held held) {
     Keys queue = Keys.prefix(name + "/");
     while (true) {
       RangeResult contenders = store.range(Range.of(queue).countOnly());
-      if (contenders.count() == 0 || left(start, wait).isZero()) {
-        return contenders.count() == 0;
+      // Other keys below the name do not hold the lock. An election has the same keys as a lock.
+      boolean free = contenders.count() == 0 || store.election(name).leader().isEmpty();
+      if (free || left(start, wait).isZero()) {
+        return free;
       }
       WatchOptions ends = WatchOptions.of(queue).from(contenders.revision() + 1).deletesOnly();
       try (Watch watch = store.watch(ends)) {

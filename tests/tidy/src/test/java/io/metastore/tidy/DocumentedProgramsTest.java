@@ -55,6 +55,7 @@ class DocumentedProgramsTest {
     assertTrue(project.size() > 3, project::toString);
     Map<String, String> shown = blocks("docs/embedding.md");
     shown.putAll(blocks("docs/recipes.md"));
+    shown.putAll(blocks("docs/transactions.md"));
     shown.putAll(blocks("docs/embedded-clusters.md"));
     assertEquals(project, List.copyOf(shown.keySet()));
   }

@@ -8,10 +8,10 @@ import io.metastore.spring.store.MetastoreProperties;
 import io.metastore.spring.store.SetupException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -200,24 +200,29 @@ public final class ImportedConfiguration implements SmartLifecycle {
 
   /** Returns the reasons why the store's present configuration is refused; empty if it is not. */
   public List<String> problems() {
-    return Stream.ofNullable(problem).toList();
+    String reason = problem;
+    return reason == null ? List.of() : List.of(reason);
   }
 
   /** Returns the reasons why imports do not follow the store at present; empty if all do. */
   public List<String> staleness() {
-    return Stream.ofNullable(watch).flatMap(it -> it.staleness().stream()).toList();
+    return watch().flatMap(ImportWatch::staleness).stream().toList();
+  }
+
+  private Optional<ImportWatch> watch() {
+    return Optional.ofNullable(watch);
   }
 
   @Override
   public void start() {
     running = true;
-    Stream.ofNullable(watch).forEach(ImportWatch::start);
+    watch().ifPresent(ImportWatch::start);
   }
 
   @Override
   public void stop() {
     running = false;
-    Stream.ofNullable(watch).forEach(ImportWatch::stop);
+    watch().ifPresent(ImportWatch::stop);
   }
 
   @Override

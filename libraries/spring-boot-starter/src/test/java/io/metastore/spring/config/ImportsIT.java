@@ -99,7 +99,7 @@ final class ImportsIT {
 
   private static String refusal(String imports, String... properties) {
     return assertThrows(SetupException.class, () -> start(Application.class, imports, properties))
-        .getMessage();
+        .toString();
   }
 
   private static void change(ConfigurableApplicationContext context, Put... puts) {

@@ -65,8 +65,9 @@ final class ShopProperties {
     if (maxSize == 13) {
       throw new IllegalArgumentException("an unlucky size");
     }
-    title = title + "!";
-    heading = title + maxSize;
+    String marked = title + "!";
+    title = marked;
+    heading = marked + maxSize;
   }
 
   /** Returns each value, as one read of a reader sees it. */

@@ -30,7 +30,7 @@ final class FieldUpdate {
     boolean isUntouched(Field field, @Nullable Object now, boolean shared) {
       return field.getType().isPrimitive()
           ? Objects.equals(value, now)
-          : value == now && (shared || Objects.equals(contents, Fields.contents(now)));
+          : value == now && (shared || Objects.equals(contents, ObjectFields.contents(now)));
     }
   }
 
@@ -59,14 +59,14 @@ final class FieldUpdate {
     this.former = former;
     this.next = next;
     visited.add(former);
-    for (Field field : Fields.of(former.getClass())) {
-      Object first = Fields.get(field, former);
-      Object second = Fields.get(field, next);
+    for (Field field : ObjectFields.of(former.getClass())) {
+      Object first = ObjectFields.get(field, former);
+      Object second = ObjectFields.get(field, next);
       // An object that both instances have belongs to others, who may be changing it.
       boolean shared = first == second;
       FieldUpdate nested = null;
       if (!shared && first != null && second != null && first.getClass() == second.getClass()) {
-        if (Fields.areWritable(first) && !visited.contains(first)) {
+        if (ObjectFields.areWritable(first) && !visited.contains(first)) {
           nested = new FieldUpdate(first, second, visited);
         }
       }
@@ -75,19 +75,19 @@ final class FieldUpdate {
   }
 
   private static Initial initial(@Nullable Object value, boolean shared) {
-    return new Initial(value, shared ? null : Fields.contents(value));
+    return new Initial(value, shared ? null : ObjectFields.contents(value));
   }
 
   private boolean isUntouched(Slot slot) {
     Field field = slot.field();
     boolean shared = slot.former().value() == slot.next().value();
-    return slot.former().isUntouched(field, Fields.get(field, former), shared)
-        && slot.next().isUntouched(field, Fields.get(field, next), shared);
+    return slot.former().isUntouched(field, ObjectFields.get(field, former), shared)
+        && slot.next().isUntouched(field, ObjectFields.get(field, next), shared);
   }
 
   /** Returns the nested object of the bean if it keeps its identity, and otherwise null. */
   private @Nullable Object nestedIn(Object bean, Slot slot) {
-    Object own = Fields.get(slot.field(), bean);
+    Object own = ObjectFields.get(slot.field(), bean);
     FieldUpdate nested = slot.nested();
     return nested != null
             && own != null
@@ -106,13 +106,13 @@ final class FieldUpdate {
     List<Write> writes = new ArrayList<>();
     for (Slot slot : slots) {
       Field field = slot.field();
-      Object value = Fields.get(field, next);
+      Object value = ObjectFields.get(field, next);
       FieldUpdate nested = slot.nested();
       Object own = nestedIn(bean, slot);
       if (nested != null && own != null) {
         writes.addAll(nested.writes(own, all));
       } else if ((nested != null || !isUntouched(slot))
-          && (all || !Fields.areSame(Fields.get(field, former), value))) {
+          && (all || !ObjectFields.areSame(ObjectFields.get(field, former), value))) {
         writes.add(new Write(field, bean, value));
       }
     }
@@ -137,8 +137,8 @@ final class FieldUpdate {
   private void lendCachedValues(Object bean, List<Runnable> checks) {
     for (Slot slot : slots) {
       Field field = slot.field();
-      Object empty = Fields.get(field, next);
-      Object cached = Fields.get(field, bean);
+      Object empty = ObjectFields.get(field, next);
+      Object cached = ObjectFields.get(field, bean);
       FieldUpdate nested = slot.nested();
       Object own = nestedIn(bean, slot);
       if (nested != null && own != null) {
@@ -150,7 +150,7 @@ final class FieldUpdate {
         ReflectionUtils.setField(field, former, cached);
         checks.add(
             () -> {
-              if (Objects.equals(empty, Fields.get(field, former))) {
+              if (Objects.equals(empty, ObjectFields.get(field, former))) {
                 new Write(field, bean, empty).run();
               }
             });

@@ -96,7 +96,7 @@ final class Rebinding {
       bindNext(bean, bean.asBindTarget());
     } else {
       Object after = instantiate(bean, live);
-      boolean follows = singleton && Fields.areWritable(live) && !isReadOnce(live.getClass());
+      boolean follows = singleton && ObjectFields.areWritable(live) && !isReadOnce(live.getClass());
       Object before = after != null && follows ? instantiate(bean, live) : null;
       if (before != null && after != null) {
         prepareUpdate(bean, live, before, after);

@@ -17,11 +17,11 @@ import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** The state of objects, read from their fields, because getters and setters may convert it. */
-final class Fields {
+final class ObjectFields {
   /** Depth from which two objects count as different. It ends a comparison of cycles. */
   private static final int DEPTH_MAX = 16;
 
-  private Fields() {}
+  private ObjectFields() {}
 
   /** Returns true if all fields of a class can be read. Those of the JDK cannot. */
   static boolean areOpen(Class<?> type) {
@@ -30,7 +30,7 @@ final class Fields {
     }
     return !type.isArray()
         && !type.getName().startsWith("java.")
-        && type.getModule().isOpen(type.getPackageName(), Fields.class.getModule())
+        && type.getModule().isOpen(type.getPackageName(), ObjectFields.class.getModule())
         && areOpen(type.getSuperclass());
   }
 
@@ -63,7 +63,7 @@ final class Fields {
               value.getClass().isArray() ? Stream.of(ObjectUtils.toObjectArray(value)) : null;
         };
     if (items != null) {
-      return items.map(Fields::contents).toList();
+      return items.map(ObjectFields::contents).toList();
     }
     // Atomic numbers and builders of strings change in place, and have no equals method.
     return value instanceof Number || value instanceof CharSequence ? value.toString() : value;

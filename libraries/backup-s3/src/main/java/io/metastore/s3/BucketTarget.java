@@ -97,6 +97,13 @@ final class BucketTarget implements BackupTarget {
   }
 
   @Override
+  public boolean create(String name, byte[] content) throws IOException {
+    BucketUpload upload = new BucketUpload(client, address, name);
+    upload.write(content);
+    return upload.completeIfAbsent();
+  }
+
+  @Override
   public void delete(String name) throws IOException {
     try {
       client.send(

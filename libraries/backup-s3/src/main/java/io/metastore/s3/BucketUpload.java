@@ -5,6 +5,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
+import java.net.HttpURLConnection;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -15,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -98,7 +100,7 @@ final class BucketUpload extends BackupTarget.Upload {
   public void complete() throws IOException {
     begin();
     if (parts.isEmpty()) {
-      client.send("write", name, this::put);
+      client.send("write", name, s3 -> put(s3, null));
       return;
     }
     sendPart();
@@ -115,12 +117,32 @@ final class BucketUpload extends BackupTarget.Upload {
     uploadId = null;
   }
 
-  private PutObjectResponse put(S3Client s3) {
+  /** Completes a file of one part, unless the bucket has its name. Returns false if it has. */
+  boolean completeIfAbsent() throws IOException {
+    begin();
+    return client.send(
+        "create",
+        name,
+        s3 -> {
+          try {
+            put(s3, "*");
+            return true;
+          } catch (AwsServiceException e) {
+            if (e.statusCode() == HttpURLConnection.HTTP_PRECON_FAILED) {
+              return false;
+            }
+            throw e;
+          }
+        });
+  }
+
+  private PutObjectResponse put(S3Client s3, @Nullable String ifNoneMatch) {
     try {
       return s3.putObject(
           put ->
               put.bucket(bucket)
                   .key(key)
+                  .ifNoneMatch(ifNoneMatch)
                   .contentMD5(md5())
                   .serverSideEncryption(address.encryption())
                   .ssekmsKeyId(address.encryptionKey()),

@@ -69,6 +69,16 @@ class BucketTargetIT {
   }
 
   @Test
+  void aFileIsCreatedOnlyIfItIsAbsent() throws IOException {
+    BackupTarget target = open("exclusive");
+    assertTrue(target.create("folder/file", new byte[] {1}));
+    assertFalse(target.create("folder/file", new byte[] {2}));
+    try (InputStream in = target.read("folder/file")) {
+      assertArrayEquals(new byte[] {1}, in.readAllBytes());
+    }
+  }
+
+  @Test
   void aListingHasAllPagesAndNothingOfALongerPrefix() throws IOException {
     BackupTarget target = open("pages");
     write(open("pages2"), "other", 0);

@@ -63,6 +63,16 @@ public interface BackupTarget {
   /** Begins a file, which may have any size. */
   Upload write(String name) throws IOException;
 
+  /**
+   * Creates a small file, whole and durably, unless a file has its name. Of several callers on any
+   * machines, at most one succeeds. The automatic restore needs this. The default fails.
+   *
+   * @return false if the file exists. An earlier attempt of the same call may have created it
+   */
+  default boolean create(String name, byte[] content) throws IOException {
+    throw new IOException(this + " cannot create a file only if it is absent");
+  }
+
   /** Removes a file or an empty folder, if it exists. */
   void delete(String name) throws IOException;
 }

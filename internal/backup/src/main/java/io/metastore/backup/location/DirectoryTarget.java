@@ -14,6 +14,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -138,6 +139,28 @@ final class DirectoryTarget implements BackupTarget {
     }
     Files.deleteIfExists(file);
     return new FileUpload(file, file);
+  }
+
+  /** A link is exclusive on network file systems too. Mounted buckets have none. */
+  @Override
+  public boolean create(String name, byte[] content) throws IOException {
+    Path draft = temporary(Path.of(name));
+    try (Upload upload = write(draft.toString())) {
+      upload.write(content);
+      upload.complete();
+    }
+    try {
+      syncName(Files.createLink(resolve(name), directory.resolve(draft)));
+      return true;
+    } catch (FileAlreadyExistsException e) {
+      return false;
+    } catch (FileSystemException | UnsupportedOperationException e) {
+      throw new IOException(
+          directory + " cannot create a file only if it is absent, which takes hard links: " + e,
+          e);
+    } finally {
+      Files.deleteIfExists(directory.resolve(draft));
+    }
   }
 
   private void createFolder(Path folder) throws IOException {

@@ -147,6 +147,11 @@ public record Location(BackupTarget target, String path, String options) {
     return target.write(path);
   }
 
+  /** See {@link BackupTarget#create}. */
+  public boolean create(byte[] content) throws IOException {
+    return target.create(path, content);
+  }
+
   /** See {@link BackupTarget#delete}. */
   public void delete() throws IOException {
     target.delete(path);

@@ -13,15 +13,12 @@ import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -44,15 +41,6 @@ public final class Incarnation {
 
   /** File beside the record, which marks a log that may differ from the cluster's. */
   private static final String FORKED_FILE = "forked";
-
-  /** A copy is recognised if it is not older than this many starts. */
-  private static final int RUNS_MAX = 64;
-
-  /** With this many known members, each new one displaces the removed member that started first. */
-  private static final int KNOWN_MAX = 128;
-
-  /** Random bits below the time in a number, so that two copies of a directory differ. */
-  private static final int RANDOM_BITS = 20;
 
   /** Incarnation of a founder whose cluster began without records. */
   private static final long UNRECORDED = 1;
@@ -128,10 +116,10 @@ public final class Incarnation {
   public void begin(boolean blank, List<Long> founders) throws IOException {
     beganBlank = blank;
     if (stored.getRunsCount() > 0) {
-      long run = next(stored.getRunsList().getLast());
-      change(none -> withRun(stored, run));
+      long run = Runs.next(stored.getRunsList().getLast());
+      change(none -> Runs.withRun(stored, run));
     } else {
-      long first = next(0);
+      long first = Runs.next(0);
       change(
           none ->
               IncarnationState.newBuilder()
@@ -147,23 +135,6 @@ public final class Incarnation {
                               .toList())
                   .build());
     }
-  }
-
-  private static IncarnationState withRun(IncarnationState before, long run) {
-    List<Long> runs = new ArrayList<>(before.getRunsList());
-    runs.add(run);
-    IncarnationState.Builder after = before.toBuilder().clearRuns();
-    if (runs.size() > RUNS_MAX) {
-      runs.removeFirst();
-      after.setRunsSince(runs.getFirst());
-    }
-    return after.addAllRuns(runs).build();
-  }
-
-  /** Returns the number of a run that begins now. It is above another one, whatever the clock. */
-  private static long next(long above) {
-    long time = Math.max(System.currentTimeMillis(), (above >>> RANDOM_BITS) + 1);
-    return time << RANDOM_BITS | ThreadLocalRandom.current().nextLong(1L << RANDOM_BITS);
   }
 
   IncarnationState state() {
@@ -277,7 +248,7 @@ public final class Incarnation {
    *     this record; see {@link Ballot}
    */
   void recordRunOf(long member, IncarnationState other, LongPredicate removed) throws IOException {
-    state.updateAndGet(now -> met(now, member, other, removed));
+    state.updateAndGet(now -> Runs.met(now, member, other, removed));
     while (!disk.isBlocked()) {
       if (written.equals(state())) {
         return;
@@ -328,41 +299,6 @@ public final class Incarnation {
     return new IOException("the disk of this member's log stalls");
   }
 
-  private static IncarnationState met(
-      IncarnationState own, long member, IncarnationState other, LongPredicate removed) {
-    Optional<KnownRun> before = States.known(own, member);
-    if (other.getRunsCount() == 0 || before.filter(r -> States.hasMissed(other, r)).isPresent()) {
-      return own;
-    }
-    KnownRun run =
-        KnownRun.newBuilder()
-            .setMember(member)
-            .setIncarnation(other.getIncarnation())
-            .setRun(
-                Math.max(other.getRunsList().getLast(), before.map(KnownRun::getRun).orElse(0L)))
-            .setReplaced(
-                before
-                    .filter(r -> r.getReplaced() || r.getIncarnation() != other.getIncarnation())
-                    .isPresent())
-            .build();
-    List<KnownRun> known = new ArrayList<>(own.getKnownList());
-    known.removeIf(earlier -> earlier.getMember() == member);
-    if (before.isEmpty() && known.size() >= KNOWN_MAX) {
-      known.stream()
-          .filter(old -> removed.test(old.getMember()))
-          .findFirst()
-          .ifPresent(known::remove);
-    }
-    known.add(run);
-    known.sort(Comparator.comparingLong(KnownRun::getRun).thenComparingLong(KnownRun::getMember));
-    IncarnationState.Builder after = own.toBuilder().clearKnown().addAllKnown(known);
-    if (own.getAdmitted()) {
-      after.clearFounders();
-      after.addAllFounders(States.union(own.getFoundersList(), other.getFoundersList()));
-    }
-    return after.build();
-  }
-
   /**
    * Ends an incarnation, because its directory has forgotten something, and begins the next one.
    *
@@ -370,7 +306,7 @@ public final class Incarnation {
    */
   void renounce(long incarnation, long above) throws IOException {
     requireWorkingDisk();
-    long first = next(Math.max(above, state().getRunsList().getLast()));
+    long first = Runs.next(Math.max(above, state().getRunsList().getLast()));
     change(
         now -> {
           if (now.getIncarnation() != incarnation) {

@@ -62,6 +62,7 @@ spec:
         app: shop
     spec:
       # Spring waits up to 30 seconds for requests. The handover of a vote then takes up to 20.
+      # The last pods also complete the archive. Allow more time if the first upload of the store takes long.
       terminationGracePeriodSeconds: 60
       # Prefers a node of its own for each pod. DoNotSchedule would insist, and could block a rollout.
       topologySpreadConstraints:

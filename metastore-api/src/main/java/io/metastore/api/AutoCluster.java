@@ -25,6 +25,12 @@ public final class AutoCluster {
   /** Longest time for which a stopping instance tries to hand over its vote. */
   public static final Duration HANDOVER_MAX = Duration.ofSeconds(20);
 
+  /**
+   * Longest further time for which the last voters wait until a slow archive has all writes. It
+   * applies only with the automatic restore.
+   */
+  public static final Duration SAVE_MAX = Duration.ofMinutes(10);
+
   private final String token;
   private final List<String> addresses;
   // A method sets these only in a new copy.

@@ -11,6 +11,8 @@ import io.metastore.raft.lifecycle.CloseSequence;
 import io.metastore.raft.lifecycle.EndReason;
 import io.metastore.raft.lifecycle.LastRun;
 import io.metastore.raft.maintenance.DamageMark;
+import io.metastore.raft.options.MisplacedException;
+import io.metastore.raft.options.NextStep;
 import io.metastore.raft.options.RemovedException;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
@@ -62,7 +64,7 @@ final class Lifecycle {
   private final Consumer<Throwable> stopAgain = cause -> stop(cause, true);
 
   // Changes once, before any call fails for that reason.
-  private volatile boolean restarts;
+  private volatile NextStep nextStep = NextStep.END;
   // Set once, at the end of a successful start.
   private volatile boolean begun;
 
@@ -99,7 +101,7 @@ final class Lifecycle {
   void start(
       NodeLogListener listener, @Nullable Autopilot autopilot, Runnable forkTasks, Runnable running)
       throws IOException, StartException {
-    planShutdown(listener, autopilot);
+    planShutdown(listener);
     CompletableFuture<Boolean> started = new CompletableFuture<>();
     try {
       scope.fork("shutdown", () -> shutdown(started, autopilot));
@@ -125,7 +127,7 @@ final class Lifecycle {
   }
 
   /** Plans the steps of the shutdown, in the order in which they run. */
-  private void planShutdown(NodeLogListener listener, @Nullable Autopilot autopilot) {
+  private void planShutdown(NodeLogListener listener) {
     closing.plan("lease checkpoints", this::checkpointLeases);
     closing.plan(
         "leadership",
@@ -139,13 +141,7 @@ final class Lifecycle {
     closing.plan("read barrier", replication::closeBarriers);
     closing.plan("commit stream", applyLoop::close);
     replication.archiver().ifPresent(archiver -> closing.plan("archive", archiver::finish));
-    if (autopilot != null) {
-      closing.plan("end of the log", () -> keepLogEnd(autopilot));
-    }
     closing.plan("log", this::closeLog);
-    if (autopilot != null) {
-      closing.plan("note of the stop", () -> announceStop(autopilot));
-    }
     closing.plan("tasks", scope);
     closing.plan("snapshots for clients", upkeep.clientSnapshots()::close);
     closing.plan("scans", clients.readers()::close);
@@ -176,7 +172,9 @@ final class Lifecycle {
 
   private void stop(Throwable cause, boolean first) {
     if (first) {
-      restarts = !(cause instanceof RemovedException || cause instanceof StartException);
+      boolean ends = cause instanceof RemovedException || cause instanceof StartException;
+      NextStep otherwise = ends ? NextStep.END : NextStep.RETRY;
+      nextStep = cause instanceof MisplacedException misplaced ? misplaced.step() : otherwise;
     }
     try {
       DamageMark.stoppedBy(cause, directory);
@@ -212,7 +210,14 @@ final class Lifecycle {
         if (!outcome.isDone()) {
           closing.runNow("lease checkpoints", this::checkpointLeases);
         }
-        autopilot.leave(outcome::isDone);
+        autopilot
+            .leave(outcome::isDone)
+            .ifPresent(
+                why ->
+                    closing.fail(
+                        "seal",
+                        new IOException(
+                            "the archive may lack the latest writes, so keep this disk: " + why)));
       }
       Optional<Exception> failure = closing.run();
       LogLine.info(LOG)
@@ -223,22 +228,6 @@ final class Lifecycle {
     } catch (RuntimeException | Error e) {
       closed.completeExceptionally(e);
     }
-  }
-
-  private void keepLogEnd(Autopilot autopilot) {
-    if (isOrderly()) {
-      replication.archiver().ifPresent(archiver -> autopilot.keepLogEnd(archiver.lastWrite()));
-    }
-  }
-
-  private void announceStop(Autopilot autopilot) {
-    if (isOrderly()) {
-      autopilot.announceStop();
-    }
-  }
-
-  private boolean isOrderly() {
-    return !outcome.isCompletedExceptionally() && !closing.hasFailed();
   }
 
   private void checkpointLeases() throws InterruptedException {
@@ -282,9 +271,9 @@ final class Lifecycle {
     return closing.hangs();
   }
 
-  /** Returns true if the member has stopped for a reason that another start may remove. */
-  boolean restarts() {
-    return restarts;
+  /** See {@link Node#nextStep}. */
+  NextStep nextStep() {
+    return nextStep;
   }
 
   /** Returns the outcome itself, for a wait that needs no further thread. */

@@ -14,6 +14,7 @@ import io.metastore.core.member.Upgrades;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.options.NextStep;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
 import java.nio.file.Path;
@@ -46,8 +47,7 @@ public interface Node extends AutoCloseable {
    * Starts an instance of a cluster that looks after its own members. The settings replace the
    * name, the peer addresses and the cluster in the options. Returns when the instance has a place.
    *
-   * <p>If the node ends with a {@link io.metastore.raft.options.MisplacedException}, the caller
-   * closes it and starts it again. It then joins as a new member.
+   * <p>If the node ends, a {@link Supervisor} starts it again with its {@link #nextStep}.
    *
    * @throws StartException as for {@link #start}, and if the instance gets no place in time
    */
@@ -64,7 +64,14 @@ public interface Node extends AutoCloseable {
   static Node startWith(
       NodeOptions options, @Nullable AutoCluster automatic, List<BackupPlan> backups)
       throws StartException, InterruptedException {
-    return NodeStart.run(options, automatic, backups, /* program= */ null);
+    return startWith(options, automatic, backups, NextStep.START);
+  }
+
+  /** Does the same with the step that the last run has returned. */
+  static Node startWith(
+      NodeOptions options, @Nullable AutoCluster automatic, List<BackupPlan> backups, NextStep step)
+      throws StartException, InterruptedException {
+    return NodeStart.run(options, automatic, backups, /* program= */ null, step);
   }
 
   /** Returns true if a directory has the data of a member. */
@@ -207,6 +214,11 @@ public interface Node extends AutoCloseable {
    * the first failure that made the node stop by itself.
    */
   CompletableFuture<Void> terminated();
+
+  /** Returns what should follow, once the node has {@linkplain #terminated terminated}. */
+  default NextStep nextStep() {
+    return NextStep.END;
+  }
 
   /**
    * Stops the member: refuses new calls, waits for the queued ones for a limited time, and makes

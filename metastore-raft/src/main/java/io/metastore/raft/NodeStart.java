@@ -7,6 +7,7 @@ import io.metastore.protocol.logging.EventLog;
 import io.metastore.raft.archive.EarlierBackups;
 import io.metastore.raft.autopilot.Entrance;
 import io.metastore.raft.autopilot.InstanceAddress;
+import io.metastore.raft.autopilot.ListEntrance;
 import io.metastore.raft.autopilot.WayBack;
 import io.metastore.raft.bootstrap.LocalPeers;
 import io.metastore.raft.bootstrap.StartingDirectory;
@@ -17,6 +18,7 @@ import io.metastore.raft.directory.NodeStorage;
 import io.metastore.raft.incarnation.AdmissionRounds;
 import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.lifecycle.CloseSequence;
+import io.metastore.raft.options.NextStep;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.NodeOptionsCheck;
 import io.metastore.raft.options.StartException;
@@ -62,11 +64,12 @@ record NodeStart(
       NodeOptions options,
       @Nullable AutoCluster automatic,
       List<BackupPlan> plans,
-      @Nullable EmbeddedSetup program)
+      @Nullable EmbeddedSetup program,
+      NextStep step)
       throws StartException, InterruptedException {
     EventLog callers = EventLog.bind(EventLog.of(options.member().dataDirectory()));
     try {
-      return open(options, automatic, plans, program);
+      return open(options, automatic, plans, program, step);
     } finally {
       EventLog.bind(callers);
     }
@@ -76,11 +79,12 @@ record NodeStart(
       NodeOptions options,
       @Nullable AutoCluster automatic,
       List<BackupPlan> plans,
-      @Nullable EmbeddedSetup program)
+      @Nullable EmbeddedSetup program,
+      NextStep step)
       throws StartException, InterruptedException {
     RatisClassPathCheck.check();
     NodeStart start =
-        prepare(options, automatic, Backups.of(plans, options, automatic != null), program);
+        prepare(options, automatic, Backups.of(plans, options, automatic != null), program, step);
     try {
       RaftNode node = new RaftNode(start);
       node.run(new ClusterProbe(start.stranger), start.closing);
@@ -106,7 +110,8 @@ record NodeStart(
       NodeOptions given,
       @Nullable AutoCluster wanted,
       Backups backups,
-      @Nullable EmbeddedSetup program)
+      @Nullable EmbeddedSetup program,
+      NextStep step)
       throws StartException, InterruptedException {
     DirectoryAccess.require(given.member().dataDirectory());
     Map<String, AutoCloseable> reserved = new HashMap<>();
@@ -122,8 +127,8 @@ record NodeStart(
       LocalPeer stranger = LocalPeers.open(options, opened);
       DataDirectory.Identity identity =
           automatic == null
-              ? StartingDirectory.identity(options, stranger)
-              : new Entrance(options, automatic, stranger, restoredArchive(backups)).identity();
+              ? new ListEntrance(options, new ClusterProbe(stranger)).identity()
+              : new Entrance(options, automatic, stranger, restoredArchive(backups)).identity(step);
       if (!isTemporary(wanted, program)
           && !mayBeCalled(options, automatic)
           && identity.founders().size() == 1
@@ -177,7 +182,7 @@ record NodeStart(
   }
 
   /** Returns the archive from which a lost cluster is restored; null if there is none. */
-  static @Nullable BackupPlan restoredArchive(Backups backups) {
+  private static @Nullable BackupPlan restoredArchive(Backups backups) {
     return backups.archive().filter(BackupPlan::restoresLostCluster).orElse(null);
   }
 }

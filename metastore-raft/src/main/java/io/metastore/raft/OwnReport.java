@@ -10,11 +10,12 @@ import io.metastore.protocol.EpochMicros;
 import io.metastore.protocol.logging.EventLog;
 import io.metastore.raft.apply.StoreDamage;
 import io.metastore.raft.archive.Archiver;
+import io.metastore.raft.autopilot.Autopilot;
 import io.metastore.raft.disk.MemberDisks;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,7 @@ public final class OwnReport {
   // Set by the front end, which opens after the node.
   private volatile Supplier<MemberReport> details = MemberReport::getDefaultInstance;
   private volatile @Nullable Supplier<TrafficReport> traffic; // set like details
-  private volatile IntSupplier votersMissing = () -> 0; // set before the node starts
+  private volatile @Nullable Autopilot autopilot; // set before the node starts
   private volatile BooleanSupplier ignoresList = () -> false; // set while the node starts
 
   OwnReport(Supplier<MemberReport> node, Executor reading) {
@@ -47,6 +48,7 @@ public final class OwnReport {
             MemberReport.newBuilder()
                 .setStatus(store.status())
                 .setMirror(views.state().isMirror())
+                .setSealed(views.state().isSealed())
                 .setMirrorPartial(views.state().isPartial())
                 .setDiskTrouble(disks.trouble().orElse(""))
                 .setCorrupt(views.isDistrusted())
@@ -76,8 +78,8 @@ public final class OwnReport {
     traffic = source;
   }
 
-  void addVotersMissing(IntSupplier source) {
-    votersMissing = source;
+  void addAutopilot(Autopilot source) {
+    autopilot = source;
   }
 
   void addIgnoresList(BooleanSupplier source) {
@@ -86,7 +88,7 @@ public final class OwnReport {
 
   /** Returns the number of voters that a cluster with automatic membership lacks. */
   public int votersMissing() {
-    return votersMissing.getAsInt();
+    return Optional.ofNullable(autopilot).map(Autopilot::votersMissing).orElse(0);
   }
 
   /** Makes the report that a question for the status asks for. Needs no leader. */
@@ -123,6 +125,8 @@ public final class OwnReport {
             details.get().toBuilder()
                 .mergeFrom(node.get())
                 .setVotersMissing(votersMissing())
+                .setRestoreObstacle(
+                    Optional.ofNullable(autopilot).map(Autopilot::restoreObstacle).orElse(""))
                 .setIgnoresList(ignoresList.getAsBoolean())
                 .build(),
         reading);

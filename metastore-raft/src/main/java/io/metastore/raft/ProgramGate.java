@@ -8,6 +8,7 @@ import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.core.task.Failures;
 import io.metastore.raft.lifecycle.Readiness;
 import io.metastore.raft.lifecycle.ReadinessState.Need;
+import io.metastore.raft.options.NextStep;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
 import java.time.Duration;
@@ -42,10 +43,10 @@ public final class ProgramGate {
   }
 
   /** Does what {@link Node#startWith} does, with the further settings of a program. */
-  public static Node start(NodeOptions options, EmbeddedSetup setup)
+  public static Node start(NodeOptions options, EmbeddedSetup setup, NextStep step)
       throws StartException, InterruptedException {
     return NodeStart.run(
-        options, setup.options().cluster().orElse(null), setup.options().backups(), setup);
+        options, setup.options().cluster().orElse(null), setup.options().backups(), setup, step);
   }
 
   /**
@@ -118,13 +119,23 @@ public final class ProgramGate {
 
   /** Returns true if the member has stopped in order to be started again. */
   public boolean restarts() {
-    return node.lifecycle.restarts();
+    return node.nextStep() != NextStep.END;
   }
 
   /** Returns the failure of a call during such a restart. Unlike a stop, it is not final. */
   public static MetastoreException restarting() {
     return new UnavailableException(
         ErrorCode.NO_LEADER, ErrorCode.NO_LEADER.text() + ": this member starts again");
+  }
+
+  /** Returns the reason why an instance is not ready, for people. */
+  public String whyNotReady() {
+    if (!node.consensus().hasLeader()) {
+      return "the cluster has no leader";
+    }
+    return node.views.state().isSealed()
+        ? "the cluster is sealed until its leader can use the archive"
+        : "it or a voter has not caught up";
   }
 
   /** Returns the reason why calls wait, for people. */

@@ -34,6 +34,7 @@ import io.metastore.raft.lifecycle.CloseSequence;
 import io.metastore.raft.lifecycle.ReplayReport;
 import io.metastore.raft.maintenance.AutoFinalization;
 import io.metastore.raft.maintenance.VersionGuard;
+import io.metastore.raft.options.NextStep;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.RatisLogReader;
@@ -130,10 +131,10 @@ final class RaftNode implements Node, TestHooks {
                 automatic,
                 replication.piloted(),
                 start.stranger(),
-                NodeStart.restoredArchive(start.backups()),
-                views::state);
+                replication.archiver().orElse(null),
+                replication.log()::lastEntry);
     if (autopilot != null) {
-      report.addVotersMissing(autopilot::votersMissing);
+      report.addAutopilot(autopilot);
     }
     var unusedWake = clients.auth().enabled().thenRun(replication.peerKey()::wake);
     ignoredList = new IgnoredList(start, views);
@@ -383,6 +384,11 @@ final class RaftNode implements Node, TestHooks {
   @Override
   public CompletableFuture<Void> terminated() {
     return lifecycle.terminated();
+  }
+
+  @Override
+  public NextStep nextStep() {
+    return lifecycle.nextStep();
   }
 
   @Override

@@ -306,11 +306,16 @@ final class Replication {
                 && !readiness.state().isLagging()
                 && disks.work()
                 && !views.isDistrusted();
-    return new PilotedMember(options, membership, cluster, log::status, peers, fit, log::lastEntry);
+    return new PilotedMember(options, membership, cluster, log::status, peers, fit, views);
   }
 
   /** Keeps this member from being elected, and transfers its leadership. */
   void handOver() throws InterruptedException {
+    if (views.state().isSealed()) {
+      // The majority ends, so a successor could do nothing.
+      ratis.retire();
+      return;
+    }
     LeaderHandover.run(ratis, log, membership, barrier, DRAIN_MAX);
   }
 

@@ -1,7 +1,6 @@
 package io.metastore.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,7 +13,6 @@ import io.metastore.api.WatchOptions;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.raft.options.PeerUrls;
-import io.metastore.raft.ratis.file.SealedFile;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import java.net.InetAddress;
@@ -241,9 +239,7 @@ final class AutoClusterIT {
     all.start("a", "b", "c");
     long before = all.store("a").put("kept", "v").revision();
     all.crash(List.of("b", "c"));
-    Path codeFile = temp.resolve("a/recovery-code");
-    Await.until("a code", () -> Files.exists(codeFile));
-    String code = SealedFile.readText(codeFile);
+    String code = all.awaitCode("a");
     AutoCluster impatient = all.settings.withFounders(1).withStartTimeout(Duration.ofSeconds(1));
     assertRefused(code, impatient.withRecoveryCode("r0123456789abcdef"));
 
@@ -253,7 +249,7 @@ final class AutoClusterIT {
     all.awaitMembers(3, 1);
     assertAllHave("kept");
     assertAllHave("new");
-    assertFalse(Files.exists(codeFile));
+    assertEquals("", all.code("a"));
     try (Stream<Path> former = Files.list(temp.resolve("b/set-aside"))) {
       assertEquals(1, former.filter(Node::hasData).count());
     }

@@ -1,19 +1,21 @@
 package io.metastore.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.WriteBatch;
+import io.metastore.core.member.StoredSeal;
+import io.metastore.core.message.Seal;
 import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.embedded.NodeProvider;
 import io.metastore.raft.options.EngineOptions;
-import io.metastore.raft.ratis.file.SealedFile;
 import io.metastore.testkit.Await;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -83,6 +85,30 @@ class FinalizationIT {
   }
 
   @Test
+  void aStopBeforeTheFinalizationCompletesTheArchiveWithoutASeal(@TempDir Path archive)
+      throws Exception {
+    try (Instances all = new Instances(temp)) {
+      all.settings = all.settings.withFounders(1);
+      all.start("a");
+      all.stop(List.of("a"));
+      makeOld(temp.resolve("a"), "rocksdb");
+      BackupPlan plan = BackupPlan.archive(archive.toUri()).withLogInterval(Duration.ofSeconds(1));
+      all.adjustment = setup -> setup.backingUp(plan.restoringLostCluster());
+      all.start("a");
+      RaftNode first = all.node("a");
+      Nodes.put(first, "kept", "v");
+      all.stop(List.of("a"));
+      assertFalse(first.views.state().isSealed());
+
+      all.start("b");
+
+      assertOld(all.node("b"));
+      assertEquals(List.of("kept"), Nodes.keys(all.node("b")));
+      assertEquals(Seal.getDefaultInstance(), all.node("b").views.query(StoredSeal::of));
+    }
+  }
+
+  @Test
   void aRejoinARecoveryAndANewCopyKeepTheVersion() throws Exception {
     try (Instances all = new Instances(temp)) {
       all.open("voter", all.settings.withFounders(1));
@@ -96,9 +122,7 @@ class FinalizationIT {
       assertOld(all.node("a"));
 
       all.crash(List.of("voter"));
-      Path code = temp.resolve("a/recovery-code");
-      Await.until("a code", () -> Files.exists(code));
-      all.open("new", all.settings.withRecoveryCode(SealedFile.readText(code)));
+      all.open("new", all.settings.withRecoveryCode(all.awaitCode("a")));
       assertOld(all.node("new"));
     }
   }

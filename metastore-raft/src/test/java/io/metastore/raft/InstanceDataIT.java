@@ -75,8 +75,8 @@ final class InstanceDataIT {
   }
 
   private String awaitCode(String name, String earlier) {
-    Await.until("a code", () -> !List.of("", earlier).contains(read(name + "/recovery-code")));
-    return read(name + "/recovery-code");
+    Await.until("a code", () -> !List.of("", earlier).contains(all.code(name)));
+    return all.code(name);
   }
 
   private String read(String file) {
@@ -130,6 +130,7 @@ final class InstanceDataIT {
     all.store("c").admin().saveSnapshot(temp.resolve("snapshot"));
     all.crash(List.of("c"));
     Path directory = temp.resolve("c");
+    // Release 0.8.0 records the recovery in this file.
     SealedFile.writeText(directory.resolve("recovery-order"), MemberIds.hex(id));
     SetAside.move(directory, id);
     Metastore.embedded(directory).restoreSnapshot(temp.resolve("snapshot"));

@@ -4,10 +4,14 @@ import io.metastore.api.AutoCluster;
 import io.metastore.api.ClusterMember;
 import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
+import io.metastore.core.message.RecoveryState;
+import io.metastore.raft.directory.MemberFiles;
 import io.metastore.raft.embedded.NodeProvider;
 import io.metastore.raft.options.StartException;
+import io.metastore.raft.ratis.file.SealedFile;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,6 +95,21 @@ final class Instances implements AutoCloseable {
   /** Returns the node with which an instance has opened. */
   RaftNode node(String name) {
     return (RaftNode) Objects.requireNonNull(running.get(name)).node();
+  }
+
+  /** Returns the recovery code that an instance has kept; empty if it has none. */
+  String code(String name) {
+    try {
+      Path file = folder.resolve(name).resolve(MemberFiles.RECOVERY);
+      return RecoveryState.parseFrom(SealedFile.read(file).orElseThrow()).getCode();
+    } catch (IOException missing) {
+      return "";
+    }
+  }
+
+  String awaitCode(String name) {
+    Await.until("a code", () -> !code(name).isEmpty());
+    return code(name);
   }
 
   List<String> names() {

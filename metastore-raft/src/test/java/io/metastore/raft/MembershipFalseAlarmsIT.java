@@ -8,8 +8,10 @@ import io.metastore.api.Administration;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.core.message.RecoveryState;
 import io.metastore.raft.directory.ClusterNote;
 import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.directory.MemberFiles;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.directory.SetAside;
 import io.metastore.raft.lifecycle.Startup;
@@ -17,7 +19,6 @@ import io.metastore.raft.ratis.file.SealedFile;
 import io.metastore.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -74,7 +75,7 @@ final class MembershipFalseAlarmsIT {
     Set<Long> ids = ids();
     all.names().forEach(name -> all.node(name).ignore(ids));
     for (String name : all.names()) {
-      Await.until("a code", () -> Files.exists(temp.resolve(name).resolve("recovery-code")));
+      all.awaitCode(name);
     }
     all.names().forEach(name -> all.node(name).ignore(Set.of()));
 
@@ -126,11 +127,11 @@ final class MembershipFalseAlarmsIT {
     all.crash(names);
     for (String name : names) {
       Path directory = temp.resolve(name);
-      String id = MemberIds.hex(DataDirectory.owner(directory).orElseThrow().memberId());
+      long id = DataDirectory.owner(directory).orElseThrow().memberId();
       Files.delete(directory.resolve(Startup.JOINED));
       Files.createFile(directory.resolve("unfinished-restore"));
-      SealedFile.writeText(directory.resolve("recovery-order"), id);
-      Files.setLastModifiedTime(directory.resolve("recovery-order"), FileTime.fromMillis(0));
+      var state = RecoveryState.newBuilder().setFormerMember(id).setProvisional(true);
+      SealedFile.write(directory.resolve(MemberFiles.RECOVERY), state.build().toByteArray());
     }
     all.start("a", "b", "c");
 

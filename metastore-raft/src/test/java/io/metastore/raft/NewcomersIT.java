@@ -15,6 +15,7 @@ import io.metastore.raft.bootstrap.LocalPeers;
 import io.metastore.raft.bootstrap.StartingDirectory;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.SetAside;
+import io.metastore.raft.options.NextStep;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.testkit.Await;
@@ -93,7 +94,8 @@ final class NewcomersIT {
     NodeOptions options =
         InstanceAddress.choose(Nodes.options(temp.resolve(name), "rocksdb"), all.settings, opened);
     LocalPeer stranger = LocalPeers.open(options, opened);
-    DataDirectory.Identity place = new Entrance(options, all.settings, stranger, plan()).identity();
+    DataDirectory.Identity place =
+        new Entrance(options, all.settings, stranger, plan()).identity(NextStep.START);
     StartingDirectory.open(options, place, stranger, opened);
     for (AutoCloseable part : parts) {
       part.close();

@@ -72,7 +72,14 @@ record ReadPath(
     }
     return serializable
         ? CompletableFuture.completedFuture(null)
-        : consensus.readBarrier().await(timeout);
+        : consensus.readBarrier().await(timeout).thenRun(this::requireUnsealed);
+  }
+
+  /** The cluster that has replaced a sealed one may have later writes. */
+  private void requireUnsealed() {
+    if (views.state().isSealed()) {
+      throw MetastoreException.of(ErrorCode.NO_LEADER);
+    }
   }
 
   /** Reads keys with a collector, after {@link #awaitIndex}. */

@@ -136,9 +136,10 @@ public final class BackupPlan {
    * disks. The founder then begins with the archive's newest data at a much higher revision. It
    * waits while the archive cannot be read, and begins empty only if the archive is empty.
    *
-   * <p>New instances also replace a cluster whose missing voters have all stopped in order, if a
-   * remaining instance or the archive has every acknowledged write. An instance notes such a stop
-   * in the archive, and must reach the archive to start again with its disk.
+   * <p>Before orderly stops end the majority, the cluster refuses writes and completes the archive.
+   * If that fails, closing the store throws. New instances then replace the cluster without a loss,
+   * or its voters return with their disks. Both need the archive, whose target must be able to
+   * create a file only if it is absent.
    */
   public BackupPlan restoringLostCluster() {
     require(isArchive(), "only an archive restores a lost cluster");

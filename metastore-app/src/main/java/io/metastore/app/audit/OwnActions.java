@@ -56,7 +56,7 @@ public record OwnActions(AuditLog log) implements NodeMetrics {
           case REMOVE ->
               new AuditLine("MemberRemove", outcome)
                   .with("member", Long.toHexString(change.getRemove()));
-          case BOOTSTRAP, SOLE, VERSION, PEER_KEY, KEY_HOLDER, CHANGE_NOT_SET ->
+          case BOOTSTRAP, SOLE, VERSION, PEER_KEY, KEY_HOLDER, SEAL, CHANGE_NOT_SET ->
               new AuditLine("MemberChange", outcome).with("operation", change.getChangeCase());
         });
   }

@@ -1,7 +1,9 @@
 package io.metastore.app.cli;
 
 import io.metastore.app.server.Server;
-import io.metastore.raft.options.MisplacedException;
+import io.metastore.app.systemd.ServiceNotifier;
+import io.metastore.raft.Supervisor;
+import io.metastore.raft.options.NextStep;
 import io.metastore.raft.options.StartException;
 import io.metastore.tools.ExitCodes;
 import java.time.Duration;
@@ -19,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * would be 128 plus the number of the signal. The hook therefore halts the JVM, with exit code 0
  * after a clean stop, as in etcd.
  */
-final class ProcessEnd {
+final class ProcessEnd implements Supervisor.Host<Server> {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessEnd.class);
 
   /**
@@ -34,10 +36,11 @@ final class ProcessEnd {
   @FunctionalInterface
   interface Start {
     /** Starts the server. Returns soon after an interrupt. */
-    Server run() throws StartException, InterruptedException;
+    Server run(NextStep step) throws StartException, InterruptedException;
   }
 
-  private final Runnable stopping;
+  private final Start start;
+  private final ServiceNotifier notifier;
   private final Duration stopMax;
   private final Thread starting = Thread.currentThread();
   // The thread of a shutdown hook, which the JVM starts.
@@ -50,66 +53,57 @@ final class ProcessEnd {
   /**
    * Creates the end of a server that this thread will start.
    *
-   * @param stopping called before the server stops, at least once; must not block
-   * @param handoverMax additional time in which the member may hand over its vote
+   * @param handoverMax additional time in which the member may hand over its vote and save its
+   *     writes
    */
-  ProcessEnd(Runnable stopping, Duration handoverMax) {
+  ProcessEnd(Start start, ServiceNotifier notifier, Duration handoverMax) {
+    this.start = start;
     this.stopMax = STOP_TIME_MAX.plus(handoverMax);
-    this.stopping = stopping;
+    this.notifier = notifier;
   }
 
-  /** Starts a server. From now on, a signal stops it. */
-  Server start(Start start) throws StartException, InterruptedException {
+  /** Starts the first server. From now on, a signal stops it. */
+  Server begin() throws StartException, InterruptedException {
     Runtime.getRuntime().addShutdownHook(hook);
-    return run(start);
+    return start(NextStep.START);
   }
 
-  /**
-   * Waits for the end of a server. Returns true if it has found a cluster to join, by a restart.
-   */
-  boolean endsMisplaced(Server server) throws InterruptedException {
-    try {
-      server.terminated().get();
-      return false;
-    } catch (ExecutionException e) {
-      return e.getCause() instanceof MisplacedException;
+  @Override
+  public Server start(NextStep step) throws StartException, InterruptedException {
+    if (started.isDone()) {
+      started = new CompletableFuture<>();
     }
-  }
-
-  /** Closes a server that has ended, and starts another one in its place. */
-  Server restart(Server ended, Start start) throws StartException, InterruptedException {
-    close(ended);
-    started = new CompletableFuture<>();
-    return run(
-        () -> {
-          // A signal may have come too early to see this start.
-          if (signalled) {
-            throw new InterruptedException();
-          }
-          return start.run();
-        });
-  }
-
-  /** Closes a server whose start has proved wrong, and throws the reason. */
-  void refuse(Server server, StartException reason) throws StartException, InterruptedException {
-    var unused =
-        restart(
-            server,
-            () -> {
-              throw reason;
-            });
-  }
-
-  private Server run(Start start) throws StartException, InterruptedException {
     try {
-      Server server = start.run();
+      // A signal may have come too early to see this start.
+      if (signalled) {
+        throw new InterruptedException();
+      }
+      Server server = start.run(step);
       boolean unused = started.complete(server);
+      notifier.listening(server.node());
       return server;
     } finally {
       if (started.cancel(false)) {
         forgetSignals();
       }
     }
+  }
+
+  @Override
+  public NextStep await(Server server) throws InterruptedException {
+    try {
+      server.terminated().get();
+      return NextStep.END;
+    } catch (ExecutionException e) {
+      return server.node().nextStep();
+    }
+  }
+
+  /** Closes a server whose start has proved wrong. Returns the reason, for the caller to throw. */
+  StartException refuse(Server server, StartException reason) {
+    close(server);
+    forgetSignals();
+    return reason;
   }
 
   /** Removes the hook after a failed start. The caller then chooses the exit code. */
@@ -128,18 +122,19 @@ final class ProcessEnd {
   }
 
   /** Waits until the server has ended, closes it and returns the exit code. */
-  int await(Server server) throws InterruptedException {
+  int exitCode(Server server) throws InterruptedException {
     try {
       server.terminated().get();
     } catch (ExecutionException e) {
       failed = true;
     }
-    stopping.run();
+    notifier.stopping();
     close(server);
     return failed ? ExitCodes.FAILED : 0;
   }
 
-  private void close(Server server) {
+  @Override
+  public void close(Server server) {
     try {
       server.close();
     } catch (IllegalStateException e) {
@@ -149,7 +144,7 @@ final class ProcessEnd {
   }
 
   private void stop() {
-    stopping.run();
+    notifier.stopping();
     if (!started.isDone()) {
       LOG.info("stopping during the start");
       starting.interrupt();

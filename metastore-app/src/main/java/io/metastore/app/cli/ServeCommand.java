@@ -1,6 +1,7 @@
 package io.metastore.app.cli;
 
 import io.metastore.api.AutoCluster;
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.file.ShellWords;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.app.config.ConfigException;
@@ -18,7 +19,9 @@ import io.metastore.app.systemd.ServiceNotifier;
 import io.metastore.protocol.Diagnosis;
 import io.metastore.raft.LoneStore;
 import io.metastore.raft.Node;
+import io.metastore.raft.Supervisor;
 import io.metastore.raft.directory.DirectoryAccess;
+import io.metastore.raft.options.NextStep;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -27,7 +30,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -60,7 +62,7 @@ import picocli.CommandLine.Model.OptionSpec;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:stopped by a signal",
-      "1:failed while running, or removed from the cluster",
+      "1:failed while running or stopping, or removed from the cluster",
       "2:not started: a setting, or a path or address in it, cannot be used",
       "3:out of heap memory",
       "4:not started: the member's data are damaged",
@@ -218,43 +220,28 @@ final class ServeCommand implements Callable<Integer> {
 
   private int serve(ServerConfig config, StorageEngineProvider engine, ServiceNotifier notifier)
       throws InterruptedException {
-    Optional<AutoCluster> automatic = config.membership().automatic();
-    ProcessEnd end =
-        new ProcessEnd(
-            notifier::stopping, automatic.isPresent() ? AutoCluster.HANDOVER_MAX : Duration.ZERO);
     ServerConfig.Tls tls = config.service().tls();
     if (tls.clients().tls().isPresent() || tls.peers().port().options().isPresent()) {
       NativeCrypto.install();
     }
-    Server.NodeStarter nodes =
-        options ->
-            unlessLone(
-                Node.startWith(options, automatic.orElse(null), config.engine().backups()),
-                options.member().name());
+    ProcessEnd end =
+        new ProcessEnd(step -> start(config, engine, step), notifier, handoverMax(config));
     try {
-      ProcessEnd.Start start =
-          () -> {
-            Server started = Server.start(config, engine, nodes);
-            // A new member has its directory only now.
-            EtcdAdoption.leavePlaceholder(config, dialect);
-            return started;
-          };
-      Server server = start(config, end, start);
-      notifier.listening(server.node());
+      boolean repeated = RepeatedRecovery.isAsked(config);
+      Server server = end.begin();
+      if (repeated && RepeatedRecovery.findsNoLeader(config, server.node())) {
+        throw end.refuse(server, RepeatedRecovery.unconfirmed(config));
+      }
       Banner.print(config, Banner.isAlone(config, server.node()), out);
       if (dialect == Dialect.ETCD) {
         EtcdLogLines.whenReady(server.node());
       }
-
-      while (end.endsMisplaced(server)) {
-        server = end.restart(server, start);
-        notifier.listening(server.node());
-      }
+      server = new Supervisor<>(end, null).follow(server);
       StartException refusal = server.lateRefusal().orElse(null);
       if (refusal != null) {
-        end.refuse(server, refusal);
+        throw end.refuse(server, refusal);
       }
-      return end.await(server);
+      return end.exitCode(server);
     } catch (StartException e) {
       if (end.isSignalled()) {
         return 0;
@@ -285,14 +272,25 @@ final class ServeCommand implements Callable<Integer> {
     }
   }
 
-  private static Server start(ServerConfig config, ProcessEnd end, ProcessEnd.Start start)
+  private Server start(ServerConfig config, StorageEngineProvider engine, NextStep step)
       throws StartException, InterruptedException {
-    boolean repeated = RepeatedRecovery.isAsked(config);
-    Server server = end.start(start);
-    if (repeated && RepeatedRecovery.findsNoLeader(config, server.node())) {
-      end.refuse(server, RepeatedRecovery.unconfirmed(config));
-    }
-    return server;
+    AutoCluster automatic = config.membership().automatic().orElse(null);
+    Server.NodeStarter nodes =
+        options ->
+            unlessLone(
+                Node.startWith(options, automatic, config.engine().backups(), step),
+                options.member().name());
+    Server started = Server.start(config, engine, nodes);
+    // A new member has its directory only now.
+    EtcdAdoption.leavePlaceholder(config, dialect);
+    return started;
+  }
+
+  private static Duration handoverMax(ServerConfig config) {
+    boolean seals = config.engine().backups().stream().anyMatch(BackupPlan::restoresLostCluster);
+    return config.membership().automatic().isEmpty()
+        ? Duration.ZERO
+        : AutoCluster.HANDOVER_MAX.plus(seals ? AutoCluster.SAVE_MAX : Duration.ZERO);
   }
 
   private static void warnOfRejectedCache() {

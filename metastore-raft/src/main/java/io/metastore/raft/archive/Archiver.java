@@ -16,6 +16,7 @@ import io.metastore.core.mvcc.RevisionJump;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.mvcc.StoredDescent;
 import io.metastore.core.task.TaskScope;
+import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.apply.Flusher;
 import io.metastore.raft.log.LogReader;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -122,6 +124,7 @@ public final class Archiver {
   private final Semaphore wake = new Semaphore(0);
   // The task that copies the log has the permit while it runs.
   private final Semaphore running = new Semaphore(1);
+  private final AtomicBoolean hurried = new AtomicBoolean();
   private volatile boolean closing;
   private volatile long archivedIndex;
   // The series to which this member has just written a part; otherwise null.
@@ -169,6 +172,10 @@ public final class Archiver {
     return plan.restoresLostCluster() ? brief : plan.logInterval().multipliedBy(PATIENCE);
   }
 
+  public BackupPlan plan() {
+    return plan;
+  }
+
   /** Starts the threads. */
   public void start(TaskScope scope) {
     // A platform thread, because calls of the file system may hang.
@@ -201,6 +208,19 @@ public final class Archiver {
       LOG.debug("an entry that cannot be read may have commands", e);
     }
     return index;
+  }
+
+  /** Makes the next part due at once. */
+  public void hurry() {
+    hurried.set(true);
+    wake.release();
+  }
+
+  /** Throws while the archive does not get what a restore of this cluster needs. */
+  public void requireWorking() throws IOException {
+    if (!alarm.failingFor().isZero() || alarm.isFailing(ArchiveAlarm.Work.HISTORY)) {
+      throw new IOException(archive + " cannot be written, or a restore would not choose it");
+    }
   }
 
   /** Returns the name of the series that is written, if a restore would not choose it; else "". */
@@ -253,7 +273,10 @@ public final class Archiver {
     StoreState state = member.views().state();
     long now = clock.millis();
     times.observe(state.appliedIndex(), now);
-    boolean due = last || System.nanoTime() - partNanos >= plan.logInterval().toNanos();
+    boolean due =
+        hurried.getAndSet(false)
+            || last
+            || System.nanoTime() - partNanos >= plan.logInterval().toNanos();
     try {
       if (writer == null && !due) {
         // After a failure, and on a member that does not archive.
@@ -386,6 +409,10 @@ public final class Archiver {
   public void finish() throws InterruptedException {
     closing = true;
     wake.release();
-    boolean unused = running.tryAcquire(LAST_PART_MAX.toNanos(), TimeUnit.NANOSECONDS);
+    if (!running.tryAcquire(LAST_PART_MAX.toNanos(), TimeUnit.NANOSECONDS)) {
+      LogLine.warn(LOG)
+          .addKeyValue("name", member.name())
+          .log("stopping before the last part of the log is in the archive");
+    }
   }
 }

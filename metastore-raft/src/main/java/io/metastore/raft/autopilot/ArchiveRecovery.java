@@ -8,8 +8,8 @@ import io.metastore.backup.archive.Choice;
 import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.location.Location;
-import io.metastore.core.message.InstanceState;
-import io.metastore.core.mvcc.StoreState;
+import io.metastore.core.message.Epoch;
+import io.metastore.core.task.TimedCall;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.archive.Archiver;
 import io.metastore.raft.backup.MemberRestore;
@@ -19,12 +19,15 @@ import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
+import io.metastore.raft.ratis.file.SealedFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +35,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovery of a cluster that has lost all disks. The instance that would found an empty cluster
- * restores the archive into its directory instead. It then starts like any restored instance. A
- * {@link Takeover} uses the archive too.
+ * The automatic restore. The instance that would found an empty cluster restores the archive into
+ * its directory instead. It starts like any restored instance, but runs only after it has claimed
+ * the next epoch.
  *
- * <p>Belongs to one thread.
+ * <p>One thread restores. The other methods are thread-safe.
  */
 final class ArchiveRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveRecovery.class);
@@ -47,7 +50,9 @@ final class ArchiveRecovery {
 
   private final NodeOptions options;
   private final Location archive;
-  private final StopNotes stops;
+  private final EpochFiles epochs;
+  private final StateFile file;
+  private final Duration interval;
   // Time in which a running cluster would have written to the archive.
   private final Duration silence;
 
@@ -56,16 +61,65 @@ final class ArchiveRecovery {
   private long retryNanos = System.nanoTime();
   // The last restore that has failed; null if none has.
   private @Nullable Failure failure;
+  // What the directory was restored from; null before a restore.
+  private @Nullable Source restored;
+
+  /** Series that may be restored, the epoch before it was read, and the highest revision. */
+  private record Source(Epoch epoch, Choice.Chosen choice, long highest) {}
 
   /** Restore of some files that is not tried again for some time, unless they change. */
   private record Failure(
       List<BackupTarget.Entry> files, String reason, long nanos, long pauseNanos) {}
 
-  ArchiveRecovery(NodeOptions options, BackupPlan plan) {
+  ArchiveRecovery(NodeOptions options, BackupPlan plan, StateFile file) {
+    this.file = file;
     this.options = options;
     archive = Location.of(plan.target());
-    stops = new StopNotes(options.member().dataDirectory(), plan);
+    epochs = new EpochFiles(archive);
+    interval = plan.logInterval();
     silence = Collections.min(List.of(Archiver.silence(plan), SILENCE_MAX));
+  }
+
+  EpochFiles epochs() {
+    return epochs;
+  }
+
+  Duration interval() {
+    return interval;
+  }
+
+  /** Keeps an epoch for the starts during an outage. An empty mount point says nothing. */
+  void remember(Epoch last) throws IOException {
+    if (last.getNumber() > 0) {
+      file.update(state -> state.setEpoch(last));
+    }
+  }
+
+  /** Returns the last epoch for a start without a leader; during an outage, the remembered one. */
+  Epoch renew(long cluster) throws IOException, InterruptedException {
+    try {
+      remember(new Fence(epochs, cluster).renew());
+    } catch (IOException e) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      LOG.debug("this start goes on without the archive", e);
+    }
+    return file.read().getEpoch();
+  }
+
+  /** Deletes the note of the last stop under release 0.8.0, whose members would rely on it. */
+  void deleteFormerNote() throws IOException {
+    Path reminder = options.member().dataDirectory().resolve("recovery-note");
+    if (Files.exists(reminder)) {
+      Location note = archive.resolve(".stops").resolve(SealedFile.readText(reminder));
+      // Unlike a deletion, a listing fails if the archive's disk is not mounted.
+      var unused = TimedCall.run(archive, EpochFiles.CALL_MAX, archive::list);
+      if (note.name().endsWith(".stopped")) {
+        note.delete();
+      }
+      Files.delete(reminder);
+    }
   }
 
   /** Removes what a killed restore has left. */
@@ -105,8 +159,7 @@ final class ArchiveRecovery {
   }
 
   private void restore() throws IOException, StartException {
-    ArchiveChoice choice = ArchiveChoice.in(archive);
-    Optional<Choice.Chosen> found = choice.find(RestorePoint.NEWEST).unlessRefused();
+    Optional<Source> found = source();
     if (found.isEmpty()) {
       if (dataRequired) {
         throw new IOException(
@@ -119,15 +172,14 @@ final class ArchiveRecovery {
           .log("the archive has no data, so the cluster begins empty");
       return;
     }
-    requireSilence(choice);
-    SeriesSummary end = found.get().chosen();
+    SeriesSummary end = found.get().choice().chosen();
     List<BackupTarget.Entry> files = end.series().folder().list();
     Failure last = failure != null && failure.files().equals(files) ? failure : null;
     if (last != null && System.nanoTime() - last.nanos() < last.pauseNanos()) {
       throw new IOException(last.reason());
     }
     try {
-      restore(found.get(), highest(choice), /* lostCluster= */ null);
+      restore(found.get());
     } catch (BackupException | StartException e) {
       // Damage stays, but a disk or a network may recover.
       long pause = last == null ? RETRY.toNanos() : 3 * last.pauseNanos();
@@ -142,59 +194,41 @@ final class ArchiveRecovery {
     }
   }
 
-  /**
-   * Returns what the archive shows to a member without a leader.
-   *
-   * @throws IOException if the archive cannot be restored, or its cluster may still run
-   */
-  Takeover.Evidence evidence(InstanceState self, StoreState store) throws IOException {
-    SeriesSummary end = silentEnd(ArchiveChoice.in(archive)).chosen();
-    long writer = end.series().clusterId();
-    long cluster = end.revision() >= store.revision() ? writer : self.getCluster();
-    return new Takeover.Evidence(
-        cluster,
-        cluster == writer ? end.mark().getEnd().getIndex() : 0,
-        stops.of(cluster),
-        stops.isClaimed(cluster, self.getMember()));
+  /** Throws unless the archive could be restored now. */
+  void requireRestorable() throws IOException {
+    var unused = source().orElseThrow(() -> new IOException("it has no data"));
   }
 
-  StopNotes stops() {
-    return stops;
-  }
-
-  /** Restores the archive into the empty directory, for the successor of a cluster. */
-  void replace(long lostCluster) throws IOException, StartException {
+  /** Returns the series to restore; empty if the archive has never had data. */
+  private Optional<Source> source() throws IOException {
+    Epoch last = epochs.last();
     ArchiveChoice choice = ArchiveChoice.in(archive);
-    Choice.Chosen end = silentEnd(choice);
-    restore(end, highest(choice), lostCluster);
-  }
-
-  private Choice.Chosen silentEnd(ArchiveChoice choice) throws IOException {
-    requireSilence(choice);
-    return choice
-        .find(RestorePoint.NEWEST)
-        .unlessRefused()
-        .orElseThrow(() -> new IOException("it has no data"));
-  }
-
-  private void requireSilence(ArchiveChoice choice) throws IOException {
-    for (SeriesSummary one : choice.all()) {
-      Instant written = Instant.ofEpochMilli(one.log().end().getTimeMillis());
-      if (Duration.between(written, Instant.now()).abs().compareTo(silence) < 0) {
-        throw new IOException(
-            "it was written within the last %d s, so its cluster may still run"
-                .formatted(silence.toSeconds()));
+    Optional<Choice.Chosen> found = choice.find(RestorePoint.NEWEST).unlessRefused();
+    if (found.isPresent()) {
+      requireSilence(last.getTimeMillis());
+      for (SeriesSummary one : choice.all()) {
+        requireSilence(one.log().end().getTimeMillis());
       }
+      epochs.requireExclusive();
+    }
+    if (!Fence.isWhole(last, found.map(Choice.Chosen::chosen).map(EpochFiles::dataOf))) {
+      throw new IOException(
+          "it lacks writes from before the last orderly stop. Start the instances that have them, or restore a backup by hand");
+    }
+    long highest = choice.all().stream().mapToLong(SeriesSummary::revision).max().orElse(0);
+    return found.map(chosen -> new Source(last, chosen, highest));
+  }
+
+  private void requireSilence(long writtenMillis) throws IOException {
+    if (Math.abs(System.currentTimeMillis() - writtenMillis) < silence.toMillis()) {
+      throw new IOException(
+          "it was written within the last %d s, so its cluster may still run"
+              .formatted(silence.toSeconds()));
     }
   }
 
-  private static long highest(ArchiveChoice choice) {
-    return choice.all().stream().mapToLong(SeriesSummary::revision).max().orElseThrow();
-  }
-
-  private void restore(Choice.Chosen choice, long highest, @Nullable Long lostCluster)
-      throws IOException, StartException {
-    SeriesSummary end = choice.chosen();
+  private void restore(Source source) throws IOException, StartException {
+    SeriesSummary end = source.choice().chosen();
     // A random token gives the member and the cluster new ids.
     var cluster =
         ClusterOptions.ofNew(options.cluster().initialCluster(), UUID.randomUUID().toString());
@@ -202,16 +236,29 @@ final class ArchiveRecovery {
         .addKeyValue("name", options.member().name())
         .addKeyValue("series", end.series().folder())
         .addKeyValue("chosen", end.text())
-        .log(
-            lostCluster == null
-                ? "no instance has data, so this one restores the archive"
-                : "no instance has later data, so this one restores the archive");
-    MemberRestore.Restored restored =
-        MemberRestore.of(options, cluster).recover(end.series(), highest, lostCluster);
+        .log("no instance has data, so this one restores the archive");
+    file.update(state -> state.setProvisional(true));
+    long lost =
+        source.epoch().getNumber() > 0 ? source.epoch().getCluster() : end.series().clusterId();
+    var unused = MemberRestore.of(options, cluster).recover(end.series(), source.highest(), lost);
+    restored = source;
+  }
+
+  /** Creates the epoch of the restored cluster. Returns false if the restore is outdated. */
+  boolean claim(long cluster) throws IOException {
+    Source source = Objects.requireNonNull(restored);
+    SeriesSummary end = source.choice().chosen();
+    if (!new Fence(epochs, cluster).claim(source.epoch(), EpochFiles.dataOf(end))) {
+      return false;
+    }
     LogLine line = LogLine.warn(LOG).asEvent().addKeyValue("name", options.member().name());
-    choice.lost().ifPresent(lost -> line.addKeyValue("lost-series", lost.text()));
+    source.choice().lost().ifPresent(lost -> line.addKeyValue("lost-series", lost.text()));
     line.addKeyValue("data-until", Instant.ofEpochMilli(end.mark().getEnd().getTimeMillis()))
-        .addKeyValue("archived-revision", restored.revision())
-        .log("this instance has restored the cluster from its archive; later writes are lost");
+        .addKeyValue("archived-revision", end.revision())
+        .log(
+            source.epoch().getSealed()
+                ? "this instance has restored the cluster from its archive, with all writes"
+                : "this instance has restored the cluster from its archive; later writes are lost");
+    return true;
   }
 }

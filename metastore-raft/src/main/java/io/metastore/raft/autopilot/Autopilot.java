@@ -1,24 +1,20 @@
 package io.metastore.raft.autopilot;
 
 import io.metastore.api.AutoCluster;
-import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
-import io.metastore.api.storage.StorageException;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.InstanceState;
 import io.metastore.core.message.LastEntry;
-import io.metastore.core.message.Member;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
-import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.TaskScope;
-import io.metastore.core.version.ClusterVersion;
 import io.metastore.protocol.logging.LogLine;
+import io.metastore.raft.archive.Archiver;
 import io.metastore.raft.directory.ClusterNote;
 import io.metastore.raft.directory.DataDirectory;
-import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.MisplacedException;
+import io.metastore.raft.options.NextStep;
 import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.transport.LocalPeer;
@@ -48,6 +44,7 @@ public final class Autopilot {
 
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration TELLING_MAX = Duration.ofSeconds(3);
 
   /** A stopping instance waits this many election timeouts for the answer of a leader. */
   private static final int LEADER_WAIT_TIMEOUTS = 5;
@@ -57,6 +54,10 @@ public final class Autopilot {
   private final Steering steering;
   private final Departures departures;
   private final Lookout lookout;
+  // Both are null without the automatic restore.
+  private final @Nullable ArchiveRecovery archive;
+  private final @Nullable Sealer sealer;
+  private final Supplier<LastEntry> lastEntry;
   private final VoterShortage shortage;
   private final Path directory;
   private final long cluster;
@@ -67,14 +68,13 @@ public final class Autopilot {
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final long startNanos = System.nanoTime();
   private volatile boolean leaving;
+  private volatile boolean overdue;
   // True once this run has been in step with a leader.
   private volatile boolean wasCurrent;
   // Ended by the task that tidies. Until then this instance is not fit, and so gets no vote.
   private volatile boolean newcomer;
   // Written by the task that ticks.
   private volatile long unfitNanos = startNanos;
-  // Null until the member stops in order.
-  private volatile @Nullable LastEntry logEnd;
   // These two belong to the task that reports.
   private long reportedTerm;
   private long reportedNanos;
@@ -83,18 +83,19 @@ public final class Autopilot {
    * Takes over the membership of a member that has not started.
    *
    * @param stranger the member's end of connections, without its ids
-   * @param archive restores a lost cluster; null if only a person may do that
-   * @param applied returns the state of the member's store
+   * @param archiver null if the member has no archive
+   * @param lastEntry returns the end of the member's log
    */
   public Autopilot(
       AutoCluster settings,
       PilotedMember own,
       LocalPeer stranger,
-      @Nullable BackupPlan archive,
-      Supplier<StoreState> applied)
+      @Nullable Archiver archiver,
+      Supplier<LastEntry> lastEntry)
       throws IOException, StartException {
     this.settings = settings;
     this.own = own;
+    this.lastEntry = lastEntry;
     directory = own.options().member().dataDirectory();
     cluster = DataDirectory.owner(directory).orElseThrow().clusterId();
     restored = ClusterNote.RESTORED.read(directory).orElse("");
@@ -107,9 +108,21 @@ public final class Autopilot {
     newcomer = Copies.isOfNewcomer(directory);
     shortage = new VoterShortage(settings, own.name());
     departures = new Departures(settings, own, stranger);
-    steering = new Steering(settings, own, departures);
-    lookout = new Lookout(settings, own, stranger, () -> state().build(), archive, applied);
-    removed = own.membership().automate(this::answer);
+    StateFile file = new StateFile(directory);
+    if (file.read().getProvisional()) {
+      // The log is about to start, so the restored directory may get writes.
+      new QuorumRecovery(own.options(), settings, file).confirm();
+    }
+    if (archiver != null && archiver.plan().restoresLostCluster()) {
+      archive = new ArchiveRecovery(own.options(), archiver.plan(), file);
+      sealer = new Sealer(own, archive, archiver, cluster);
+    } else {
+      archive = null;
+      sealer = null;
+    }
+    steering = new Steering(settings, own, departures, sealer);
+    lookout = new Lookout(settings, own, stranger, () -> state().build(), archive, file);
+    removed = own.membership().automate(this::answer, sealer != null);
   }
 
   /**
@@ -122,6 +135,9 @@ public final class Autopilot {
       scope.forkEvery("steering", LOOK_INTERVAL, steering::look);
       scope.forkEvery(
           "departures", own.options().tuning().electionTimeout().dividedBy(2), departures::look);
+    }
+    if (sealer != null) {
+      scope.forkEvery("sealer", LOOK_INTERVAL, () -> keepSeal(restart));
     }
     scope.forkEvery("report", LOOK_INTERVAL, this::reportIfDue);
     scope.forkEvery("tick", LOOK_INTERVAL, this::tick);
@@ -151,11 +167,25 @@ public final class Autopilot {
     return shortage.missing();
   }
 
+  /** Returns why the automatic restore would not work; empty if this member knows no reason. */
+  public String restoreObstacle() {
+    return sealer == null ? "" : sealer.obstacle();
+  }
+
+  private void keepSeal(Consumer<Throwable> restart) throws InterruptedException {
+    Optional<Steering.Observed> seen = steering.current();
+    if (sealer != null && seen.isPresent() && !sealer.look(seen.get())) {
+      String reason = " starts again, because a recovery has replaced its cluster";
+      restart.accept(new MisplacedException("instance " + own.name() + reason, NextStep.START));
+    }
+  }
+
   private void lookOut(Consumer<Throwable> restart) throws InterruptedException, IOException {
     while (!leaving) {
-      Optional<String> reason = lookout.look(removed.isDone());
-      if (reason.isPresent() && !leaving) {
-        restart.accept(new MisplacedException("instance " + own.name() + " " + reason.get()));
+      Optional<Lookout.Restart> order = lookout.look(removed.isDone());
+      if (order.isPresent() && !leaving) {
+        String reason = "instance " + own.name() + " " + order.get().reason();
+        restart.accept(new MisplacedException(reason, order.get().step()));
         return;
       }
       TaskScope.pause(LOOK_INTERVAL.toNanos());
@@ -176,6 +206,9 @@ public final class Autopilot {
       ClusterNote.INSTANCE.delete(directory);
     }
     new Copies(own.options()).deleteOlder(cluster);
+    if (archive != null) {
+      archive.deleteFormerNote();
+    }
   }
 
   /** Completes when this instance has caught up, and another one may stop. */
@@ -194,14 +227,14 @@ public final class Autopilot {
         .setFit(!newcomer && own.fit().getAsBoolean())
         .setNewcomer(newcomer)
         .setLeaving(leaving)
+        .setOverdue(overdue)
         .setFitMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - unfitNanos))
         .setZone(settings.zone().orElse(""))
         .setNode(settings.node().orElse(""))
         .setVoters(own.log().voters().size())
         .setRestored(restored)
         .setFixedList(!isInstance())
-        .setLast(
-            Collections.max(List.of(own.lastEntry().get(), lastAside), RecoveryOffer.LOG_ORDER))
+        .setLast(Collections.max(List.of(lastEntry.get(), lastAside), RecoveryOffer.LOG_ORDER))
         .setIssuedCode(lookout.issuedCode())
         .setOrderedCode(settings.recoveryCode().orElse(""));
   }
@@ -244,7 +277,10 @@ public final class Autopilot {
     if (verdict.isPresent()) {
       reportedTerm = term;
       reportedNanos = now;
-      if (verdict.get().getSettled() && own.fit().getAsBoolean() && !awaitsVotes(now)) {
+      if (verdict.get().getSettled()
+          && own.fit().getAsBoolean()
+          && !awaitsVotes(now)
+          && !isSealed()) {
         ready.complete(null);
       }
     }
@@ -286,87 +322,77 @@ public final class Autopilot {
    * limited time.
    *
    * @param failed returns true if the member cannot work any more
+   * @return why the archive may lack writes that new instances would need; empty if it does not
    */
-  public void leave(BooleanSupplier failed) {
+  public Optional<String> leave(BooleanSupplier failed) {
     leaving = true;
     ready.completeExceptionally(MetastoreException.of(ErrorCode.STOPPED));
     try {
-      if (isInstance() && !failed.getAsBoolean() && !awaitRelease(failed)) {
-        LogLine.warn(LOG)
-            .addKeyValue("name", own.name())
-            .log(
-                "no leader has released this instance, so it stops as a member: keep its disk. To scale down to one instance, first restart all with min-voters=1");
+      if (isInstance() && !failed.getAsBoolean()) {
+        return Optional.of(awaitRelease(failed)).filter(unsaved -> !unsaved.isEmpty());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
       LOG.warn("this instance could not hand over its vote, and stops as a member", e);
     }
+    return Optional.empty();
   }
 
-  /**
-   * Prepares {@link #announceStop}. The member must acknowledge no more writes, and its log must be
-   * open.
-   *
-   * @param written index of the last write that the member has applied
-   */
-  public void keepLogEnd(long written) {
-    if (lookout.stops() != null && isInstance() && !removed.isDone()) {
-      LastEntry last = own.lastEntry().get();
-      // An earlier run may have acknowledged any entry of the log.
-      logEnd = wasCurrent ? last.toBuilder().setIndex(written).build() : last;
-    }
-  }
-
-  /** Leaves a {@link StopNote}. The log must be closed, so that the member votes no more. */
-  public void announceStop() {
-    StopNotes stops = lookout.stops();
-    LastEntry end = logEnd;
-    if (stops == null || end == null) {
-      return;
-    }
-    ConsensusStatus status = own.status().get();
-    List<Long> voters = own.log().voters().stream().map(Member::getID).toList();
-    try {
-      // A release before 0.8.0 still opens such a directory, and would leave the note in place.
-      if (own.membership().version().getNumber() >= ClusterVersion.V7.number()) {
-        stops.announce(cluster, new StopNote(status.memberId(), status.term(), end, voters));
-      }
-    } catch (IOException | StorageException e) {
-      LogLine.warn(LOG)
-          .addKeyValue("name", own.name())
-          .addKeyValue(
-              "because", e instanceof IOException io ? FileErrors.describe(io) : e.toString())
-          .log("the archive has no note of this stop, so the others treat it like a crash");
-    }
-  }
-
-  private boolean awaitRelease(BooleanSupplier failed) throws InterruptedException {
+  private String awaitRelease(BooleanSupplier failed) throws InterruptedException {
     long patience = LEADER_WAIT_TIMEOUTS * own.options().tuning().electionTimeout().toNanos();
     long began = System.nanoTime();
     long answered = began;
+    boolean sealedBefore = isSealed();
+    boolean saving =
+        sealer != null && sealer.canSeal() && wasCurrent && !own.status().get().learner();
     while (!removed.isDone()) {
+      long waited = System.nanoTime() - began;
+      overdue = waited > AutoCluster.HANDOVER_MAX.toNanos();
       Optional<InstanceState> verdict = report();
       if (verdict.filter(InstanceState::getRemoved).isPresent()) {
         own.membership().rejected();
-        return true;
+        return "";
       }
       if (verdict.filter(InstanceState::getAllStop).isPresent()) {
-        if (own.status().get().isLeader() && own.membership().table().size() > 1) {
-          // The others must get this verdict too.
-          TaskScope.pause(LOOK_INTERVAL.toNanos());
-        }
-        return true;
+        letOthersLearn();
+        return verdict.get().getUnsaved();
       }
-      long now = System.nanoTime();
-      answered = verdict.isPresent() ? now : answered;
+      answered = verdict.isPresent() ? System.nanoTime() : answered;
+      boolean asked = verdict.filter(InstanceState::getSaving).isPresent();
+      saving = asked || (saving && !(overdue && verdict.isPresent()));
       if (failed.getAsBoolean()
-          || now - answered > patience
-          || now - began > AutoCluster.HANDOVER_MAX.toNanos()) {
-        return false;
+          || System.nanoTime() - answered > patience
+          || (overdue && !saving && (sealer == null || verdict.isPresent()))
+          || waited > AutoCluster.SAVE_MAX.plus(AutoCluster.HANDOVER_MAX).toNanos()) {
+        LogLine.warn(LOG)
+            .addKeyValue("name", own.name())
+            .log(
+                "no leader has released this instance, so it stops as a member: keep its disk. To scale down to one instance, first restart all with min-voters=1");
+        // The stop that has sealed the cluster has reported on the archive.
+        return saving && !(sealedBefore && isSealed())
+            ? "no leader has confirmed that it has them"
+            : "";
       }
       TaskScope.pause(LOOK_INTERVAL.toNanos() / 4);
     }
-    return true;
+    return "";
+  }
+
+  /** Keeps a leader running until the others have its verdict too. */
+  private void letOthersLearn() throws InterruptedException {
+    long began = System.nanoTime();
+    boolean waits = own.status().get().isLeader() && own.membership().table().size() > 1;
+    while (waits) {
+      waits =
+          sealer != null
+              && !sealer.hasToldAll()
+              && System.nanoTime() - began < TELLING_MAX.toNanos();
+      TaskScope.pause(LOOK_INTERVAL.toNanos());
+    }
+  }
+
+  private boolean isSealed() {
+    return own.views().state().isSealed();
   }
 }

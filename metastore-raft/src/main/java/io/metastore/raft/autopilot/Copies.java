@@ -1,6 +1,7 @@
 package io.metastore.raft.autopilot;
 
 import io.metastore.api.file.ClosedFolders;
+import io.metastore.core.message.Epoch;
 import io.metastore.core.message.LastEntry;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.ClusterNote;
@@ -74,10 +75,11 @@ record Copies(NodeOptions options) {
         && !hasCaughtUp(directory);
   }
 
-  /** Returns false if there is no copy, or only the beginnings of newcomers. */
-  boolean mayHaveWholeCopy() throws IOException, StartException {
+  /** Returns false if there are only beginnings of newcomers, and copies that the archive has. */
+  boolean mayHaveWholeCopy(Epoch known) throws IOException, StartException {
     for (Path folder : SetAside.folders(directory())) {
-      if (!isOfNewcomer(folder)) {
+      long cluster = DataDirectory.owner(folder).orElseThrow().clusterId();
+      if (!isOfNewcomer(folder) && !Fence.isExpendable(known, cluster)) {
         return true;
       }
     }

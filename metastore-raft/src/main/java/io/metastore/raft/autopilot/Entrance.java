@@ -4,11 +4,12 @@ import io.metastore.api.AutoCluster;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.file.ClosedFolders;
-import io.metastore.backup.location.Location;
 import io.metastore.core.message.Enrolment;
+import io.metastore.core.message.Epoch;
 import io.metastore.core.message.InstanceState;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
+import io.metastore.core.message.RecoveryState;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.autopilot.StartPolicy.Action;
 import io.metastore.raft.autopilot.StartPolicy.Decision;
@@ -22,6 +23,7 @@ import io.metastore.raft.format.FormatMigration;
 import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.join.MemberIdentity;
 import io.metastore.raft.options.FileErrors;
+import io.metastore.raft.options.NextStep;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.options.StartException;
@@ -50,19 +52,19 @@ import org.jspecify.annotations.Nullable;
  * <p>Belongs to the thread that starts the member; the port's threads only answer.
  */
 public final class Entrance {
-  private static final Duration PAUSE = Duration.ofMillis(200);
-  private static final Duration WITHDRAWAL_PAUSE = Duration.ofSeconds(2);
+  static final Duration PAUSE = Duration.ofMillis(200);
 
   private final NodeOptions options;
   private final AutoCluster settings;
   private final LocalPeer stranger;
+  private final Path path;
+  private final StateFile file;
+  private final QuorumRecovery recovery;
   private final @Nullable ArchiveRecovery archive;
   // Random, so that no two clusters or members have one id.
   private final long newId = new SecureRandom().nextLong() | 1;
   // Addresses of the instances that have answered the last survey, or have asked since.
   private final Set<String> met = ConcurrentHashMap.newKeySet();
-  // The latest survey.
-  private Survey surveyed = new Survey(Map.of(), Map.of(), List.of());
 
   /**
    * Creates the entrance.
@@ -72,7 +74,10 @@ public final class Entrance {
    */
   public Entrance(
       NodeOptions options, AutoCluster settings, LocalPeer stranger, @Nullable BackupPlan archive) {
-    this.archive = archive == null ? null : new ArchiveRecovery(options, archive);
+    path = options.member().dataDirectory();
+    file = new StateFile(path);
+    recovery = new QuorumRecovery(options, settings, file);
+    this.archive = archive == null ? null : new ArchiveRecovery(options, archive, file);
     this.options = options;
     this.settings = settings;
     this.stranger = stranger;
@@ -82,106 +87,112 @@ public final class Entrance {
   /**
    * Returns the instance's identity. The data directory then has this identity, or none. Blocks.
    *
+   * @param step what the last run in this process has asked for
    * @throws StartException if the instance is refused, or gets no place in time
    */
-  public DataDirectory.Identity identity() throws StartException, InterruptedException {
-    WaitLog log = new WaitLog(options.member().name());
-    long began = System.nanoTime();
-    while (true) {
-      DataDirectory.Identity place = place();
-      Optional<String> obstacle = archive == null ? Optional.empty() : withdrawNote(archive, place);
-      if (obstacle.isEmpty()) {
-        return place;
-      }
-      if (System.nanoTime() - began > settings.startTimeout().toNanos()) {
-        throw StartException.unavailable(
-            "instance " + place.name() + " cannot run: " + obstacle.get());
-      }
-      log.report(obstacle.get(), surveyed);
-      TaskScope.pause(WITHDRAWAL_PAUSE.toNanos());
-    }
-  }
-
-  /** Returns why a member that has noted its last stop must not run yet; empty if it may. */
-  private Optional<String> withdrawNote(ArchiveRecovery archive, DataDirectory.Identity place)
-      throws StartException {
-    try {
-      return archive.stops().withdraw(place.clusterId(), place.memberId()).map(Entrance::replaced);
-    } catch (IOException e) {
-      // The member deletes its note later. Only without a leader could it miss a takeover.
-      if (surveyed.any(other -> other.getHasLeader() && other.getCluster() == place.clusterId())) {
-        return Optional.empty();
-      }
-      if (!surveyed.unclear().isEmpty()) {
-        return Optional.of(
-            "it reaches neither all instances nor the archive, so its cluster may have been replaced: "
-                + FileErrors.describe(e));
-      }
-    }
-    try {
-      return archive.stops().seenClaim(place.clusterId()).map(Entrance::replaced);
-    } catch (IOException e) {
-      throw NodeStorage.refusal(options.member().dataDirectory(), e);
-    }
-  }
-
-  private static String replaced(Location claim) {
-    return "another instance has replaced its cluster. If no instance of the new cluster is left, delete "
-        + claim;
-  }
-
-  private DataDirectory.Identity place() throws StartException, InterruptedException {
-    Path path = options.member().dataDirectory();
+  public DataDirectory.Identity identity(NextStep step)
+      throws StartException, InterruptedException {
     InstanceAddress.sharedName(settings).ifPresent(stranger.routes()::setCertifiedName);
     try {
       SetAside.resume(path);
       FormatMigration.run(options);
-      QuorumRecovery recovery = new QuorumRecovery(options, settings);
-      recovery.undoIfInterrupted();
-      if (archive != null) {
+      recovery.undo();
+      if (archive == null) {
+        file.update(RecoveryState.Builder::clearEpoch);
+      } else {
         archive.undoIfInterrupted();
       }
-      DataDirectory.Identity stored = MemberIdentity.stored(options).orElse(null);
-      StartingDirectory.requireUsable(options, stored == null ? founder() : stored);
-      InstanceState self = describe(stored);
-      if (!self.getNewcomer()) {
-        ClusterNote.NEWCOMER.delete(path);
+      Optional<DataDirectory.Identity> place = findPlace(step);
+      while (place.isEmpty()) {
+        place = findPlace(NextStep.START);
       }
-      Founding founding = new Founding(self, settings);
-      if (stored != null && Survey.hasData(self)) {
-        StartPolicy policy = founding.conclude(survey(founding), Duration.ZERO);
-        if (policy.isStranded()) {
-          new Copies(options).setAside(stored);
-          return place();
-        }
-        boolean resumes = decide(policy).action() == Action.RESUME;
-        boolean needed = resumes && !policy.found().any(InstanceState::getHasLeader);
-        if (recovery.runIfOrdered(needed, archive)
-            && survey(founding).any(InstanceState::getHasLeader)) {
-          // The voters have returned meanwhile. Another start undoes the recovery.
-          return place();
-        }
-        if (resumes) {
-          return MemberIdentity.stored(options).orElseThrow();
-        }
-      }
-      DataDirectory.Identity place = awaitPlace(founding, stored == null ? founder() : stored);
-      if (stored == null && DataDirectory.holdsMember(path)) {
-        // It has restored the archive, and the others may have changed meanwhile.
-        return place();
-      }
-      if (stored != null && !place.equals(stored)) {
-        new Copies(options).passOn(stored, place);
-        if (StartPolicy.isRestored(self)) {
-          ClusterNote.RESTORED.write(path, place.clusterId(), self.getRestored());
-        }
-      }
-      if (self.getNewcomer() && place.founders().isEmpty()) {
-        Copies.markNewcomer(ClosedFolders.createNamed(path), place);
-      }
-      return place;
+      return place.get();
     } catch (IOException e) {
       throw NodeStorage.refusal(path, e);
+    }
+  }
+
+  /** Returns the identity; empty if the directory has changed, so that all is decided anew. */
+  private Optional<DataDirectory.Identity> findPlace(NextStep step)
+      throws IOException, StartException, InterruptedException {
+    DataDirectory.Identity stored = MemberIdentity.stored(options).orElse(null);
+    DataDirectory.Identity own = stored == null ? founder() : stored;
+    StartingDirectory.requireUsable(options, own);
+    if (archive != null && stored == null && !SetAside.folders(path).isEmpty()) {
+      // The last epoch shows whether the data that are set aside still count.
+      var unused = archive.renew(own.clusterId());
+    }
+    InstanceState self = describe(stored);
+    if (!self.getNewcomer()) {
+      ClusterNote.NEWCOMER.delete(path);
+    }
+    Founding founding = new Founding(self, settings);
+    if (Survey.hasData(self)) {
+      Survey found = survey(founding);
+      Epoch last = lastEpoch(own.clusterId(), found);
+      if (Fence.isReplaced(last, own.clusterId())) {
+        founding.supersede();
+      }
+      StartPolicy policy = founding.conclude(found, Duration.ZERO);
+      if (policy.isStranded() || last.getEndedList().contains(own.clusterId())) {
+        new Copies(options).setAside(own);
+        return Optional.empty();
+      }
+      if (decide(policy).action() == Action.RESUME) {
+        return found.any(InstanceState::getHasLeader)
+            ? Optional.of(own)
+            : resume(step, own, founding);
+      }
+    }
+    Optional<DataDirectory.Identity> place = awaitPlace(founding, own);
+    // A restored cluster that never runs must not run later, in an outage that hides its successor.
+    if (place.isPresent() && !self.getRestored().equals(StartPolicy.AUTOMATIC)) {
+      recovery.confirm();
+      moveIn(self, stored, place.get());
+    }
+    return place;
+  }
+
+  /** A member that finds its leader needs no archive, because that leader watches the epochs. */
+  private Epoch lastEpoch(long cluster, Survey found) throws IOException, InterruptedException {
+    Epoch known = file.read().getEpoch();
+    boolean led =
+        found.any(one -> one.getHasLeader() && (one.getCluster() == cluster || one.getRemoved()));
+    return archive == null || (led && !Fence.isReplaced(known, cluster))
+        ? known
+        : archive.renew(cluster);
+  }
+
+  /** Takes the step of a member whose cluster has no leader. */
+  private Optional<DataDirectory.Identity> resume(
+      NextStep step, DataDirectory.Identity own, Founding founding)
+      throws IOException, StartException, InterruptedException {
+    if (step == NextStep.YIELD && Fence.isExpendable(file.read().getEpoch(), own.clusterId())) {
+      recovery.setAside(own);
+      return Optional.empty();
+    }
+    if (step == NextStep.RECOVER) {
+      recovery.run(own);
+      if (survey(founding).any(InstanceState::getHasLeader)) {
+        // The voters have returned meanwhile.
+        recovery.undo();
+        return Optional.empty();
+      }
+    }
+    return MemberIdentity.stored(options);
+  }
+
+  private void moveIn(
+      InstanceState self, DataDirectory.@Nullable Identity stored, DataDirectory.Identity place)
+      throws IOException, StartException {
+    if (stored != null && !place.equals(stored)) {
+      new Copies(options).passOn(stored, place);
+      if (StartPolicy.isRestored(self)) {
+        ClusterNote.RESTORED.write(path, place.clusterId(), self.getRestored());
+      }
+    }
+    if (self.getNewcomer() && place.founders().isEmpty()) {
+      Copies.markNewcomer(ClosedFolders.createNamed(path), place);
     }
   }
 
@@ -195,14 +206,22 @@ public final class Entrance {
 
   private InstanceState describe(DataDirectory.@Nullable Identity stored)
       throws IOException, StartException {
-    Path path = options.member().dataDirectory();
+    RecoveryState state = file.read();
+    Path former = SetAside.folder(path, state.getFormerMember());
     InstanceState.Builder self =
         InstanceState.newBuilder()
             .setName(options.member().name())
             .setAddress(address())
             .setJoinOnly(settings.joinOnly())
-            .setNewcomer(archive != null && !new Copies(options).mayHaveWholeCopy())
-            .setRestored(unusedRestore(path).orElse(""))
+            .setNewcomer(archive != null && !new Copies(options).mayHaveWholeCopy(state.getEpoch()))
+            .setRestored(
+                state.getProvisional() && stored != null
+                    ? StartPolicy.AUTOMATIC
+                    : unusedRestore(path).orElse(""))
+            .setFormerCluster(
+                state.getFormerMember() == 0
+                    ? 0
+                    : DataDirectory.owner(former).orElseThrow().clusterId())
             .setKnowsCluster(stored != null || !SetAside.folders(path).isEmpty());
     // A member brings its recovery code only when it runs, and can show the end of its log.
     return stored == null || !self.getRestored().isEmpty()
@@ -215,7 +234,6 @@ public final class Entrance {
     Survey found = Survey.take(settings, stranger, hints, founding.state().build());
     hints.stream().filter(hint -> !found.answers().containsKey(hint)).forEach(met::remove);
     met.addAll(found.answers().keySet());
-    surveyed = found;
     return found;
   }
 
@@ -228,16 +246,15 @@ public final class Entrance {
   }
 
   /**
-   * Returns the identity with which the instance may run.
+   * Returns the identity with which the instance may run; empty as for {@link #findPlace}.
    *
    * @param own its identity unless it joins a cluster
    */
   @SuppressWarnings("try") // The port is only kept open.
-  private DataDirectory.Identity awaitPlace(Founding founding, DataDirectory.Identity own)
+  private Optional<DataDirectory.Identity> awaitPlace(Founding founding, DataDirectory.Identity own)
       throws IOException, StartException, InterruptedException {
     WaitLog log = new WaitLog(own.name());
     long began = System.nanoTime();
-    Path path = options.member().dataDirectory();
     boolean restores = archive != null && !DataDirectory.holdsMember(path);
     // The archive comes before the claim. It may take long, and a claim outlives its instance.
     boolean mayClaim = !restores;
@@ -255,7 +272,14 @@ public final class Entrance {
 
         String obstacle = next.reason();
         if (next.action() == Action.RESUME || next.action() == Action.FOUND) {
-          return own;
+          try {
+            return claims(policy, own) ? Optional.of(own) : undo();
+          } catch (IOException e) {
+            obstacle =
+                "the epoch of the restored cluster cannot be created: " + FileErrors.describe(e);
+          }
+        } else if (next.action() == Action.UNDO) {
+          return undo();
         }
         if (next.action() != Action.CLAIM) {
           mayClaim = !restores;
@@ -265,19 +289,16 @@ public final class Entrance {
           archive.requireData(next.action() == Action.RESTORE);
           Optional<String> refusal = archive.attempt();
           if (DataDirectory.holdsMember(path)) {
-            return own;
+            return Optional.empty();
           }
           mayClaim = refusal.isEmpty();
           obstacle = refusal.orElse(obstacle);
         }
         if (next.action() == Action.JOIN) {
-          // A random one, so that no bad member is in the way.
-          List<InstanceState> contacts = policy.contacts();
-          InstanceState contact =
-              contacts.get(ThreadLocalRandom.current().nextInt(contacts.size()));
+          InstanceState contact = anyOf(policy.contacts());
           Optional<String> refusal = enrol(contact);
           if (refusal.isEmpty()) {
-            return identityIn(contact.getCluster(), Map.of());
+            return Optional.of(identityIn(contact.getCluster(), Map.of()));
           }
           obstacle = refusal.get();
         }
@@ -294,6 +315,22 @@ public final class Entrance {
         TaskScope.pause(PAUSE.toNanos());
       }
     }
+  }
+
+  private boolean claims(StartPolicy policy, DataDirectory.Identity own) throws IOException {
+    return archive == null
+        || !policy.self().getRestored().equals(StartPolicy.AUTOMATIC)
+        || archive.claim(own.clusterId());
+  }
+
+  private Optional<DataDirectory.Identity> undo() throws IOException, StartException {
+    recovery.undo();
+    return Optional.empty();
+  }
+
+  /** Returns a random one, so that no bad member is in the way. */
+  private static InstanceState anyOf(List<InstanceState> contacts) {
+    return contacts.get(ThreadLocalRandom.current().nextInt(contacts.size()));
   }
 
   private CompletableFuture<byte[]> answer(Founding founding, RequestKind kind, byte[] body)

@@ -26,10 +26,11 @@ final class Founding {
   private final InstanceState self;
   private final AutoCluster settings;
   private final ReentrantLock lock = new ReentrantLock();
-  // Guarded by lock, like the fields below. The latest state of each instance, by its name.
+  // Guarded by lock, like the next two fields. The latest state of each instance, by its name.
   private final Map<String, InstanceState> heard = new HashMap<>();
   private long round;
   private boolean claims;
+  // Belongs to the thread that takes the surveys.
   private boolean superseded;
 
   /**
@@ -40,6 +41,11 @@ final class Founding {
   Founding(InstanceState self, AutoCluster settings) {
     this.self = self;
     this.settings = settings;
+  }
+
+  /** Records that the archive shows the instance's cluster as replaced. */
+  void supersede() {
+    superseded = true;
   }
 
   /** Records the state of an instance. Returns the state of this one afterwards. */

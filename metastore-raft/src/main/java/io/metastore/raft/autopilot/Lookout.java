@@ -1,12 +1,11 @@
 package io.metastore.raft.autopilot;
 
 import io.metastore.api.AutoCluster;
-import io.metastore.api.backup.BackupPlan;
 import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.core.message.Epoch;
 import io.metastore.core.message.InstanceState;
-import io.metastore.core.message.Member;
-import io.metastore.core.mvcc.StoreState;
 import io.metastore.raft.options.FileErrors;
+import io.metastore.raft.options.NextStep;
 import io.metastore.raft.transport.LocalPeer;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Task that surveys the other instances while this one has no leader, and now and then on the
  * leader. It finds members that have moved, and notices a removal, a second cluster, the order to
- * recover, or that a {@link Takeover} is due.
+ * recover, or that its cluster is sealed or replaced.
  *
  * <p>Thread-safe; one task calls {@link #look}, and another one {@link #tick}.
  */
@@ -33,12 +32,14 @@ final class Lookout {
   /** A longer pause of this process, in election timeouts or seconds, may have hidden a leader. */
   private static final int PAUSE_TIMEOUTS = 3;
 
+  /** Order to start again, and its reason as the end of a sentence. */
+  record Restart(NextStep step, String reason) {}
+
   private final AutoCluster settings;
   private final PilotedMember own;
   private final LocalPeer stranger;
   private final Supplier<InstanceState> question;
   private final @Nullable ArchiveRecovery archive;
-  private final Supplier<StoreState> applied;
   private final QuorumRecovery recovery;
   private final RecoveryOffer offer;
   private final WaitLog waitLog;
@@ -48,8 +49,7 @@ final class Lookout {
   private final AtomicBoolean paused = new AtomicBoolean();
   // True if an instance of another cluster has asked since the last survey.
   private volatile boolean rivalAsked;
-  // These four belong to the task that looks.
-  private long tidyDueNanos = System.nanoTime();
+  // These three belong to the task that looks.
   private long surveyedNanos;
   private long surveyedAsLeaderOf;
   private boolean hadLeader;
@@ -59,24 +59,19 @@ final class Lookout {
       PilotedMember own,
       LocalPeer stranger,
       Supplier<InstanceState> question,
-      @Nullable BackupPlan archive,
-      Supplier<StoreState> applied) {
-    this.archive = archive == null ? null : new ArchiveRecovery(own.options(), archive);
-    this.applied = applied;
+      @Nullable ArchiveRecovery archive,
+      StateFile file)
+      throws IOException {
+    this.archive = archive;
     this.settings = settings;
     this.own = own;
     this.stranger = stranger;
     this.question = question;
-    recovery = new QuorumRecovery(own.options(), settings);
+    recovery = new QuorumRecovery(own.options(), settings, file);
     offer = new RecoveryOffer(settings.replaceAfter(), new SecureRandom()::nextLong);
     recovery.resume(offer);
     waitLog = new WaitLog(own.name());
     surveyedNanos = System.nanoTime() - election().toNanos();
-  }
-
-  /** Returns null without the automatic restore. */
-  @Nullable StopNotes stops() {
-    return archive == null ? null : archive.stops();
   }
 
   String issuedCode() {
@@ -105,11 +100,11 @@ final class Lookout {
    * Takes a survey if one is due.
    *
    * @param removed true if this member knows that it was removed
-   * @return why the member must start again, as the end of a sentence; empty if it goes on
+   * @return empty if the member goes on
    */
-  Optional<String> look(boolean removed) throws InterruptedException, IOException {
-    Optional<String> rejoin =
-        Optional.of("was removed from the cluster, and starts again to join it");
+  Optional<Restart> look(boolean removed) throws InterruptedException, IOException {
+    Optional<Restart> rejoin =
+        restart(NextStep.START, "was removed from the cluster, and starts again to join it");
     try {
       // A member that was removed before its start waits for a leader, and offers its data.
       return removed && hadLeader ? rejoin : surveyIfDue();
@@ -122,7 +117,7 @@ final class Lookout {
     }
   }
 
-  private Optional<String> surveyIfDue() throws InterruptedException, IOException {
+  private Optional<Restart> surveyIfDue() throws InterruptedException, IOException {
     ConsensusStatus status = own.status().get();
     boolean led = own.hasLeader();
     if (led) {
@@ -143,7 +138,7 @@ final class Lookout {
     return survey();
   }
 
-  private Optional<String> survey() throws InterruptedException, IOException {
+  private Optional<Restart> survey() throws InterruptedException, IOException {
     long began = System.nanoTime();
     InstanceState self = question.get();
     Survey found = ask(self);
@@ -151,7 +146,7 @@ final class Lookout {
     Optional<String> end =
         new StartPolicy(self, /* superseded= */ false, Duration.ZERO, settings, found).whyStop();
     if (end.isPresent()) {
-      return Optional.of("starts again, because " + end.get());
+      return restart(NextStep.START, "starts again, because " + end.get());
     }
     found
         .rivalOf(self.getCluster())
@@ -179,12 +174,9 @@ final class Lookout {
     askers.clear();
     paused.set(false);
     recovery.forgetCode();
-    if (archive != null && System.nanoTime() - tidyDueNanos >= 0 && !archive.stops().tidy()) {
-      tidyDueNanos = System.nanoTime() + settings.replaceAfter().toNanos();
-    }
   }
 
-  private Optional<String> offerRecovery(Survey found) throws InterruptedException, IOException {
+  private Optional<Restart> offerRecovery(Survey found) throws InterruptedException, IOException {
     recovery.keepCode(offer);
     InstanceState self = question.get();
     List<InstanceState> all = new ArrayList<>(List.of(self));
@@ -192,22 +184,21 @@ final class Lookout {
     all.addAll(askers.values());
     askers.clear();
     if (RecoveryOffer.isOrdered(self, all) && !own.hasLeader()) {
-      return order(self, /* fromArchive= */ false);
+      return restart(NextStep.RECOVER, "starts again to recover the cluster from its data");
     }
     String advice = RecoveryOffer.advice(all);
-    List<Long> voters = own.log().voters().stream().map(Member::getID).toList();
-    List<Long> next =
-        own.log().configuration().members().stream()
-            .filter(member -> !member.getIsLearner())
-            .map(Member::getID)
-            .toList();
-    Takeover.Log log = new Takeover.Log(own.lastEntry().get(), voters, next);
-    Takeover takeover = new Takeover(self, log, own.membership()::isRemoved, settings, found);
-    if (archive != null && takeover.isDue()) {
+    if (archive != null) {
       try {
-        Optional<Takeover.Source> source = claim(takeover, archive);
-        if (source.isPresent()) {
-          return order(self, source.get() == Takeover.Source.ARCHIVE);
+        Epoch last = archive.epochs().last();
+        archive.remember(last);
+        if (Fence.isReplaced(last, self.getCluster())) {
+          return restart(
+              NextStep.START, "starts again, because a recovery has replaced its cluster");
+        }
+        if (Fence.isExpendable(last, self.getCluster())
+            && new StartPolicy(self, false, Duration.ZERO, settings, found).mayYield()) {
+          archive.requireRestorable();
+          return restart(NextStep.YIELD, "starts again to recover the cluster from the archive");
         }
       } catch (IOException e) {
         if (Thread.interrupted()) {
@@ -222,27 +213,8 @@ final class Lookout {
     return Optional.empty();
   }
 
-  /** Returns the source of a takeover, for which the stopped voters now wait; empty if none. */
-  private Optional<Takeover.Source> claim(Takeover takeover, ArchiveRecovery archive)
-      throws IOException {
-    recovery.requireNoRecentFailure();
-    StoreState store = applied.get();
-    Takeover.Evidence evidence = archive.evidence(takeover.self(), store);
-    boolean caughtUp = Copies.hasCaughtUp(own.options().member().dataDirectory());
-    Optional<Takeover.Source> source = takeover.source(evidence, store.appliedIndex(), caughtUp);
-    if (source.isPresent()
-        && archive.stops().claim(evidence.cluster(), takeover.self().getMember(), evidence.notes())
-        && !own.hasLeader()) {
-      return source;
-    }
-    boolean unused = archive.stops().tidy();
-    return Optional.empty();
-  }
-
-  private Optional<String> order(InstanceState self, boolean fromArchive) throws IOException {
-    recovery.order(self.getMember(), fromArchive);
-    return Optional.of(
-        "starts again to recover the cluster from " + (fromArchive ? "the archive" : "its data"));
+  private static Optional<Restart> restart(NextStep step, String reason) {
+    return Optional.of(new Restart(step, reason));
   }
 
   private Duration election() {

@@ -1,10 +1,12 @@
 package io.metastore.raft.autopilot;
 
 import io.metastore.api.AutoCluster;
+import io.metastore.core.message.InstanceState;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -145,6 +147,26 @@ record MemberPolicy(
   /** Returns true if nobody could take over. All then stay members, so that each disk counts. */
   boolean allStop() {
     return seats.stream().allMatch(Seat::isOutgoing);
+  }
+
+  /**
+   * Returns true if most voters stay, each by its own word or because it has a fixed list.
+   *
+   * @param reports those of the members that answer
+   */
+  boolean keepsMajority(Map<Long, InstanceState> reports) {
+    Predicate<Seat> catchesUp =
+        seat ->
+            seat.fitness() == Fitness.BEHIND && !seat.leaving() && reports.containsKey(seat.id());
+    return isMajority(catchesUp.or(Seat::isReliable).and(seat -> !pending.contains(seat.id())));
+  }
+
+  /** Returns the stopping members if they are about to end the majority; otherwise none. */
+  List<Long> awaitingSeal(Map<Long, InstanceState> reports) {
+    List<Long> leaving =
+        seats.stream().filter(Seat::leaving).map(Seat::id).filter(reports::containsKey).toList();
+    boolean due = allStop() || reports.values().stream().anyMatch(InstanceState::getOverdue);
+    return due && !keepsMajority(reports) ? leaving : List.of();
   }
 
   /** Returns true if no change of the voters is due, and no voter's fate is open. */

@@ -1,7 +1,7 @@
 package io.metastore.raft.autopilot;
 
+import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.consensus.ConsensusStatus;
-import io.metastore.core.message.LastEntry;
 import io.metastore.raft.membership.ClusterLog;
 import io.metastore.raft.membership.Membership;
 import io.metastore.raft.options.ClusterEntry;
@@ -14,7 +14,6 @@ import java.util.function.Supplier;
  * Parts of a running member that automatic membership uses. Thread-safe.
  *
  * @param fit returns true while the member keeps up with its leader, and its disks and store work
- * @param lastEntry returns the end of the member's log
  */
 public record PilotedMember(
     NodeOptions options,
@@ -23,7 +22,7 @@ public record PilotedMember(
     Supplier<ConsensusStatus> status,
     PeerClient peers,
     BooleanSupplier fit,
-    Supplier<LastEntry> lastEntry) {
+    PublishedViews views) {
   /** Outside the log's configuration a member begins no election, so it never forgets a leader. */
   boolean hasLeader() {
     return status.get().hasLeader() && log.isMember() && !log.isBeingRemoved();

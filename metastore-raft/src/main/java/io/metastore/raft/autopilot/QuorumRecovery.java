@@ -1,13 +1,12 @@
 package io.metastore.raft.autopilot;
 
 import io.metastore.api.AutoCluster;
-import io.metastore.api.file.ClosedFolders;
-import io.metastore.api.file.DurableFiles;
+import io.metastore.core.message.RecoveryState;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.backup.StoppedMember;
+import io.metastore.raft.directory.ClusterNote;
 import io.metastore.raft.directory.DataDirectory;
-import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.directory.SetAside;
 import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.MemberOptions;
@@ -17,195 +16,118 @@ import io.metastore.raft.ratis.file.SealedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovery of a cluster whose majority is lost, from the data of one instance or from the archive.
- *
- * <p>{@link RecoveryOffer} and {@link Takeover} decide when. This class has the files, and makes
- * the new cluster.
- *
- * <p>Belongs to one thread.
+ * Recovery of a cluster whose majority is lost, from the data of one instance. {@link
+ * RecoveryOffer} decides when. This class keeps the code, makes the new cluster, and undoes each
+ * recovery that has not succeeded. Belongs to one thread.
  */
 final class QuorumRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(QuorumRecovery.class);
 
-  /** An order is for the restart that follows it at once, in the same process. */
-  @SuppressWarnings("TimeInStaticInitializer") // Older orders are of an earlier process.
-  private static final Instant FIRST_USE = Instant.now();
-
-  private static final Duration ORDER_AGE_MAX = Duration.ofMinutes(1);
-
-  /** Time in which a person can read the code and use it, before the archive is tried again. */
-  private static final Duration FAILURE_PAUSE = Duration.ofMinutes(5);
-
   private final NodeOptions options;
   private final Path directory;
-  // Its time of modification says until when the instance has seen no leader.
-  private final Path codeFile;
-  // Has the listed addresses, until all of them have answered one survey.
-  private final Path doubtFile;
+  private final StateFile file;
   private final String addresses;
-  // Has the id of the member whose data the next start recovers. The start after that deletes it.
-  private final Path orderFile;
-  // Exists if the order is to recover from the archive instead.
-  private final Path archiveFile;
-  // Has the reason why the last such recovery has failed.
-  private final Path failureFile;
-  // The code in the file; null if that is not known.
-  private @Nullable String kept;
+  // False if the file is known to have no code.
+  private boolean mayHaveCode = true;
 
-  QuorumRecovery(NodeOptions options, AutoCluster settings) {
+  QuorumRecovery(NodeOptions options, AutoCluster settings, StateFile file) {
     this.options = options;
+    this.file = file;
     directory = options.member().dataDirectory();
-    codeFile = directory.resolve("recovery-code");
-    doubtFile = directory.resolve("recovery-doubt");
     addresses = String.join(",", settings.addresses());
-    orderFile = directory.resolve("recovery-order");
-    archiveFile = directory.resolve("recovery-from-archive");
-    failureFile = directory.resolve("recovery-failure");
   }
 
   /** Tells an offer the code that the instance had before a stop or a pause. */
-  void resume(RecoveryOffer offer) {
-    try {
-      boolean doubtful =
-          Files.exists(doubtFile) && SealedFile.readText(doubtFile).equals(addresses);
-      offer.resume(doubtful ? "" : SealedFile.readText(codeFile), age(codeFile));
-    } catch (IOException e) {
-      LOG.debug("no earlier recovery code", e);
-      offer.withdraw();
-    }
+  void resume(RecoveryOffer offer) throws IOException {
+    RecoveryState state = file.read();
+    offer.resume(
+        state.getUnanswered().equals(addresses) ? "" : state.getCode(),
+        Duration.ofMillis(System.currentTimeMillis() - state.getCodeMillis()));
   }
 
   /** Records that a code is valid now. */
   void keepCode(RecoveryOffer offer) {
-    String code = offer.code();
+    mayHaveCode = true;
     try {
-      if (!code.equals(kept)) {
-        SealedFile.writeText(doubtFile, addresses);
-        SealedFile.writeText(codeFile, code);
-        ClosedFolders.close(codeFile);
-        kept = code;
-      }
-      if (offer.sawAll()) {
-        Files.deleteIfExists(doubtFile);
-      }
-      Files.setLastModifiedTime(codeFile, FileTime.from(Instant.now()));
+      file.update(
+          state ->
+              state
+                  .setCode(offer.code())
+                  .setCodeMillis(System.currentTimeMillis())
+                  .setUnanswered(offer.sawAll() ? "" : addresses));
     } catch (IOException e) {
       LOG.debug("the recovery code will not outlast a restart", e);
     }
   }
 
   void forgetCode() throws IOException {
-    if (!"".equals(kept) && Files.deleteIfExists(codeFile)) {
-      DurableFiles.syncDirectory(directory);
-      Files.deleteIfExists(doubtFile);
-      Files.deleteIfExists(failureFile);
+    if (mayHaveCode) {
+      file.update(state -> state.clearCode().clearCodeMillis().clearUnanswered());
     }
-    kept = "";
+    mayHaveCode = false;
   }
 
-  /** Throws the reason of a recovery from the archive that has just failed. */
-  void requireNoRecentFailure() throws IOException {
-    if (Files.exists(failureFile) && age(failureFile).abs().compareTo(FAILURE_PAUSE) < 0) {
-      throw new IOException(SealedFile.readText(failureFile));
-    }
+  /** Sets the member's data aside, until {@link #undo} or {@link #confirm}. */
+  void setAside(DataDirectory.Identity member) throws IOException, StartException {
+    file.update(state -> state.setFormerMember(member.memberId()));
+    SetAside.move(directory, member.memberId());
   }
 
-  private static Duration age(Path file) throws IOException {
-    return Duration.between(Files.getLastModifiedTime(file).toInstant(), Instant.now());
-  }
-
-  /** Makes the next start recover. */
-  void order(long member, boolean fromArchive) throws IOException {
-    Files.deleteIfExists(archiveFile);
-    if (fromArchive) {
-      SealedFile.writeText(archiveFile, "");
-    }
-    SealedFile.writeText(orderFile, MemberIds.hex(member));
-    Files.setLastModifiedTime(orderFile, FileTime.from(Instant.now()));
-  }
-
-  /**
-   * Sets the member's data aside, and makes the founder of a new cluster from them.
-   *
-   * @param needed false to drop the order, because there is a cluster again
-   * @return true if the directory is that of the founder now
-   */
-  boolean runIfOrdered(boolean needed, @Nullable ArchiveRecovery archive)
-      throws IOException, StartException {
-    boolean fromArchive = Files.deleteIfExists(archiveFile);
-    if (!needed || !isOrdered()) {
-      Files.deleteIfExists(orderFile);
-      return false;
-    }
-    DataDirectory.Identity lost = DataDirectory.owner(directory).orElseThrow();
-    SetAside.move(directory, lost.memberId());
-    if (fromArchive && archive != null) {
-      return restoreOrUndo(archive, lost.clusterId());
-    }
+  /** Sets the member's data aside, and makes the founder of a new cluster from them. */
+  void run(DataDirectory.Identity lost) throws IOException, StartException {
+    setAside(lost);
     Path former = SetAside.folder(directory, lost.memberId());
     Optional<Copies.Copy> better =
         Copies.hasCaughtUp(former)
             ? Optional.empty()
             : new Copies(options).bestAside(lost.clusterId());
     restore(better.map(Copies.Copy::folder).orElse(former), lost.clusterId());
-    return true;
   }
 
-  /** After a failure the member runs as before, so that its voters or a person can still help. */
-  private boolean restoreOrUndo(ArchiveRecovery archive, long lostCluster)
-      throws IOException, StartException {
-    try {
-      archive.replace(lostCluster);
-      return true;
-    } catch (IOException | StartException e) {
-      LogLine.warn(LOG)
-          .addKeyValue("name", options.member().name())
-          .addKeyValue("because", e.getMessage())
-          .log("the archive cannot be restored, so this instance keeps its data and waits");
-      undoIfInterrupted();
-      SealedFile.writeText(failureFile, String.valueOf(e.getMessage()));
-      return false;
-    }
-  }
-
-  private boolean isOrdered() throws IOException {
-    return Files.exists(orderFile)
-        && age(orderFile).compareTo(ORDER_AGE_MAX) < 0
-        && Files.getLastModifiedTime(orderFile).toInstant().isAfter(FIRST_USE);
-  }
-
-  /**
-   * Undoes a recovery whose cluster has committed nothing, because the old cluster may have gone on
-   * since.
-   */
-  void undoIfInterrupted() throws IOException, StartException {
-    if (!Files.exists(orderFile)) {
-      return;
-    }
-    long former = orderedMember();
+  /** Undoes a recovery whose cluster has committed nothing, as the old one may have gone on. */
+  void undo() throws IOException, StartException {
+    adoptFormerFiles();
+    RecoveryState state = file.read();
+    long former = state.getFormerMember();
     Optional<DataDirectory.Identity> owner = DataDirectory.owner(directory);
-    if (owner.isPresent() && owner.get().memberId() == former) {
-      return;
+    if (owner.isEmpty()
+        || (owner.get().memberId() != former && !DataDirectory.hasCommitted(directory))) {
+      // A person may have restored a backup since.
+      if (state.getProvisional() && ClusterNote.RESTORED.read(directory).isEmpty()) {
+        SetAside.discardRestore(directory);
+      }
+      if (former != 0) {
+        SetAside.moveBack(directory, former);
+      }
     }
-    if (owner.isEmpty() || !DataDirectory.hasCommitted(directory)) {
-      SetAside.moveBack(directory, former);
-    }
-    Files.delete(orderFile);
-    DurableFiles.syncDirectory(directory);
+    confirm();
   }
 
-  private long orderedMember() throws IOException {
-    return Long.parseUnsignedLong(SealedFile.readText(orderFile), 16);
+  /** Keeps the directory as it is now. */
+  void confirm() throws IOException {
+    file.update(state -> state.clearFormerMember().clearProvisional());
+  }
+
+  /** Release 0.8.0 has a file for each fact. Only its order says where the data are. */
+  private void adoptFormerFiles() throws IOException {
+    Path order = directory.resolve("recovery-order");
+    if (Files.exists(order)) {
+      long former = Long.parseUnsignedLong(SealedFile.readText(order), 16);
+      file.update(state -> state.setFormerMember(former));
+    }
+    for (String fact : List.of("order", "from-archive", "failure", "code", "doubt", "claim")) {
+      if (Files.exists(directory.resolve("recovery-" + fact))) {
+        Files.delete(directory.resolve("recovery-" + fact));
+      }
+    }
   }
 
   private void restore(Path former, long lostCluster) throws IOException, StartException {

@@ -2,6 +2,8 @@ package io.metastore.raft.autopilot;
 
 import io.metastore.api.AutoCluster;
 import io.metastore.core.message.InstanceState;
+import io.metastore.raft.join.ClusterDiscovery;
+import io.metastore.raft.options.ClusterEntry;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -11,7 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * Pure function from an instance's directory, its settings and a survey to its next step. A
- * starting instance follows it, and a running one starts again if it must not resume. Immutable.
+ * starting instance follows it, and a running one starts again if it must not resume. The static
+ * methods have the rules for a member with a fixed list. Immutable.
  *
  * @param self what the instance tells others; it has the ids in the directory
  * @param superseded true if the instance has heard that a recovery has replaced its cluster
@@ -21,6 +24,9 @@ record StartPolicy(
     InstanceState self, boolean superseded, Duration waited, AutoCluster settings, Survey found) {
   /** Longer than an instance keeps its port closed while it opens a restored store. */
   static final Duration RESTORE_WAIT = Duration.ofSeconds(15);
+
+  /** Stands for the hash of a backup, in an instance that has restored the archive by itself. */
+  static final String AUTOMATIC = "automatic";
 
   /** Step of an instance. */
   enum Action {
@@ -34,6 +40,8 @@ record StartPolicy(
     FOUND,
     /** Restore the archive. If it has no data, wait. */
     RESTORE,
+    /** Give up an automatic restore, and take back the data that were set aside for it. */
+    UNDO,
     WAIT,
     REFUSE
   }
@@ -45,7 +53,24 @@ record StartPolicy(
    */
   record Decision(Action action, String reason) {}
 
+  /** Returns true if a member with a list keeps its ids. A blank founder may have wrong ones. */
+  static boolean resumesListed(ClusterEntry way, boolean blankFounder) {
+    return !(blankFounder && way.foundsProvisionally());
+  }
+
+  /** Returns the step of a member with a list whose join requests have given it no place. */
+  static Action stepOfListed(ClusterEntry way, ClusterDiscovery.Round round) {
+    if (!round.postponed() && round.refused()) {
+      return Action.REFUSE;
+    }
+    // Safe even if a cluster exists: only all listed members together found one.
+    return !round.postponed() && way.may(ClusterEntry.Right.FOUND) ? Action.FOUND : Action.WAIT;
+  }
+
   Decision decide() {
+    if (found.any(this::goesBeforeTheRestore)) {
+      return new Decision(Action.UNDO, "an instance with data has returned");
+    }
     Optional<String> conflict = Survey.hasData(self) ? conflictOfMember() : conflictOfRestore();
     if (conflict.isPresent()) {
       return new Decision(Action.REFUSE, conflict.get());
@@ -64,12 +89,40 @@ record StartPolicy(
     if (Survey.hasData(self)) {
       // Without a leader even a removed member runs, because a recovery may need its data.
       return superseded || found.supersedes(self.getCluster())
-          ? new Decision(Action.WAIT, "a recovery has replaced its cluster, and " + advice())
+          ? new Decision(
+              Action.WAIT, "a recovery has replaced its cluster, and " + adviceOfReplaced())
           : new Decision(Action.RESUME, "");
     }
     return obstacleToFounding()
         .map(obstacle -> new Decision(Action.WAIT, obstacle))
         .orElseGet(this::stepToFound);
+  }
+
+  /** A member without a code has not waited for a leader yet, so its cluster may go on. */
+  private boolean goesBeforeTheRestore(InstanceState other) {
+    if (self.getRestored().equals(AUTOMATIC)) {
+      return Survey.hasData(other) || (isRestored(other) && !other.getRestored().equals(AUTOMATIC));
+    }
+    return Survey.hasData(other)
+        && other.getCluster() == self.getFormerCluster()
+        && other.getIssuedCode().isEmpty();
+  }
+
+  /**
+   * Returns true if the running members of a sealed cluster should count as empty. That is never
+   * unsafe, but a cluster that was only scaled down waits for its voters.
+   */
+  boolean mayYield() {
+    long count = all().stream().map(InstanceState::getName).distinct().count();
+    return found.missing().isEmpty()
+        && found.unclear().isEmpty()
+        && count >= Math.max(2, Math.max(settings.founders(), settings.minVoters()))
+        // An operator is about to restore another backup.
+        && all().stream().noneMatch(StartPolicy::isRestored)
+        && all().stream()
+            .filter(Survey::hasData)
+            .allMatch(
+                one -> one.getCluster() == self.getCluster() && !one.getIssuedCode().isEmpty());
   }
 
   private Decision stepToFound() {
@@ -99,8 +152,12 @@ record StartPolicy(
     return found
         .states()
         .filter(InstanceState::getHasLeader)
-        .filter(other -> Survey.hasData(self) ? other.getRemoved() : acceptsDataOf(other))
+        .filter(other -> Survey.hasData(self) ? hasDropped(other) : acceptsDataOf(other))
         .toList();
+  }
+
+  private boolean hasDropped(InstanceState other) {
+    return other.getRemoved() || (superseded && other.getCluster() != self.getCluster());
   }
 
   /** Returns why a running instance must stop and start again; empty if it goes on. */
@@ -241,6 +298,12 @@ record StartPolicy(
 
   private List<InstanceState> all() {
     return Stream.concat(Stream.of(self), found.states()).toList();
+  }
+
+  private String adviceOfReplaced() {
+    return found.any(other -> Survey.hasData(other) && other.getCluster() != self.getCluster())
+        ? advice()
+        : "this disk may have writes that the archive lacks. Start the instances of the new cluster, or empty this directory. To go on with this disk instead, delete the archive's folder .epochs, and start once without the automatic restore";
   }
 
   private String advice() {

@@ -17,6 +17,7 @@ import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.log.Followers;
 import io.metastore.raft.membership.Membership;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,10 +43,22 @@ final class Steering {
   private static final Duration CHANGE_MAX = Duration.ofSeconds(5);
   private static final Duration ANSWER_INTERVAL = Duration.ofMillis(10);
 
-  private record Observed(long term, MemberPolicy policy, List<Long> excused) {}
+  /** State of the members at one look of the leader. */
+  record Observed(
+      long term, MemberPolicy policy, List<Long> excused, Map<Long, InstanceState> reports) {
+    boolean keepsMajority() {
+      return policy.keepsMajority(reports);
+    }
+
+    List<Long> awaitingSeal() {
+      return policy.awaitingSeal(reports);
+    }
+  }
 
   private final Departures departures;
   private final PilotedMember own;
+  // Null without the automatic restore.
+  private final @Nullable Sealer sealer;
   // The latest report of each member to this leader.
   private final Map<Long, InstanceState> reports = new ConcurrentHashMap<>();
   // Null while this member does not lead.
@@ -55,7 +68,9 @@ final class Steering {
   private long lookedNanos = System.nanoTime();
   private long crowdedVoter;
 
-  Steering(AutoCluster settings, PilotedMember own, Departures departures) {
+  Steering(
+      AutoCluster settings, PilotedMember own, Departures departures, @Nullable Sealer sealer) {
+    this.sealer = sealer;
     this.departures = departures;
     this.own = own;
     assessment = new Assessment(settings, silenceMin());
@@ -65,6 +80,8 @@ final class Steering {
   void reported(InstanceState report, InstanceState.Builder answer) {
     ConsensusStatus status = own.status().get();
     if (!status.isLeader()) {
+      // Only a leader can tell that the stop needs no seal.
+      answer.setSaving(sealer != null && report.getOverdue());
       return;
     }
     if (own.returnsToList()) {
@@ -73,13 +90,23 @@ final class Steering {
       return;
     }
     reports.put(report.getMember(), report);
-    Observed last = observed;
-    if (last != null && last.term() == status.term()) {
-      MemberPolicy policy = last.policy();
-      answer
-          .setAllStop(policy.allStop() || last.excused().contains(report.getMember()))
-          .setSettled(policy.isReady(report.getMember()));
+    Optional<Observed> seen = current();
+    seen.ifPresent(
+        last ->
+            answer
+                .setAllStop(
+                    (sealer == null && last.policy().allStop())
+                        || last.excused().contains(report.getMember()))
+                .setSettled(last.policy().isReady(report.getMember())));
+    if (sealer != null && report.getLeaving() && !answer.getAllStop()) {
+      boolean endsMajority = seen.filter(Observed::keepsMajority).isEmpty();
+      sealer.answer(report.getMember(), status.term(), endsMajority, answer);
     }
+  }
+
+  /** Returns the latest look; empty unless this member has made it in the present term. */
+  Optional<Observed> current() {
+    return Optional.ofNullable(observed).filter(last -> last.term() == own.status().get().term());
   }
 
   /** Makes all changes that are due. */
@@ -177,9 +204,13 @@ final class Steering {
             .map(member -> sight(member, followers))
             .toList();
     Optional<MemberPolicy> policy = assessment.add(all, status.memberId(), passed);
+    Map<Long, InstanceState> answering = new HashMap<>(reports);
+    answering
+        .keySet()
+        .removeIf(id -> id != status.memberId() && !followers.isActive(id, silenceMin()));
     observed =
         policy
-            .map(latest -> new Observed(status.term(), latest, assessment.excused()))
+            .map(latest -> new Observed(status.term(), latest, assessment.excused(), answering))
             .orElse(null);
     return policy.flatMap(MemberPolicy::next);
   }

@@ -41,7 +41,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Restore of one member of a new cluster from a backup.
@@ -193,18 +192,15 @@ public record MemberRestore(
    * Restores the end of a series for a recovery, which never raises the cluster version.
    *
    * @param highest highest revision in the whole archive
-   * @param lostCluster as for {@link #runAsSuccessor}; null if no member of a cluster is left
+   * @param lostCluster as for {@link #runAsSuccessor}
    */
-  public Restored recover(ArchiveSeries series, long highest, @Nullable Long lostCluster)
+  public Restored recover(ArchiveSeries series, long highest, long lostCluster)
       throws StartException, BackupException {
     return replay(
         series,
         RestorePoint.NEWEST,
         NewRevision.jump(highest, 1),
-        backup ->
-            lostCluster != null
-                ? successorHeader(backup, lostCluster)
-                : header(backup, 0, backup.getVersion()));
+        backup -> successorHeader(backup, lostCluster));
   }
 
   private Restored replay(
@@ -342,6 +338,7 @@ public record MemberRestore(
         .setDescent(
             StoredDescent.after(backup.getClusterId(), backup.getDescent(), backup.getRevision())
                 .setFirstRevision(revision))
+        .clearSeal()
         .clearMembers()
         .addAllMembers(founders())
         // Founders with the URLs and the token of a removed member have its id.

@@ -1,21 +1,18 @@
 package io.metastore.raft.bootstrap;
 
-import io.metastore.raft.directory.BlankDirectory;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.NodeStorage;
 import io.metastore.raft.format.FormatMigration;
-import io.metastore.raft.join.ClusterDiscovery;
-import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.join.MemberIdentity;
-import io.metastore.raft.options.ClusterEntry;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.transport.LocalPeer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** First step of a member's start: finds its identity, and opens its directory. Stateless. */
+/** Prepares and opens the directory of a starting member. Stateless. */
 public final class StartingDirectory {
   private StartingDirectory() {}
 
@@ -39,30 +36,13 @@ public final class StartingDirectory {
     return directory;
   }
 
-  /** Returns the stored identity, unless there is none, or it is provisional and proves wrong. */
-  public static DataDirectory.Identity identity(NodeOptions options, LocalPeer unidentified)
+  /** Prepares the directory of a member with a fixed list. Returns its identity, if it has one. */
+  public static Optional<DataDirectory.Identity> prepareListed(NodeOptions options)
       throws StartException, InterruptedException {
     MemberIdentity.requireNotOfAnother(options);
     FormatMigration.run(options);
     SoleMember.prepare(options);
-    Path path = options.member().dataDirectory();
-    ClusterEntry way = options.cluster().entry();
-    DataDirectory.Identity stored = MemberIdentity.stored(options).orElse(null);
-    if (stored != null && !(way.foundsProvisionally() && BlankDirectory.isOfFounder(path))) {
-      return stored;
-    }
-    ClusterDiscovery discovery = new ClusterDiscovery(options, new ClusterProbe(unidentified));
-    if (stored == null && way.addsItself()) {
-      requireUsable(options, discovery.founder());
-    }
-    DataDirectory.Identity found = discovery.identity();
-    if (stored != null) {
-      if (stored.clusterId() == found.clusterId() && stored.memberId() == found.memberId()) {
-        return stored;
-      }
-      BlankDirectory.vacate(path);
-    }
-    return found;
+    return MemberIdentity.stored(options);
   }
 
   /** Tries the directory, because a learner that cannot start would keep other nodes out. */

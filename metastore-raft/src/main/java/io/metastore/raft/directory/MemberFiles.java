@@ -38,6 +38,9 @@ public final class MemberFiles {
   /** File that tells a start how the last run ended. */
   public static final String LAST_RUN = "last-run";
 
+  /** File with what an instance must remember about recoveries. */
+  public static final String RECOVERY = "recovery";
+
   /** File with the key that the members prove to each other. */
   static final String PEER_KEY = "peer-key";
 
@@ -47,20 +50,26 @@ public final class MemberFiles {
           DataDirectory.LOG_MARK, "joined", FORCED, FORCING, PEER_KEY, RestoredDirectory.TEMPORARY);
 
   private static final Set<String> BEFORE_START =
-      Set.of("lost+found", "fixtures", "token", "member", "newcomer", DataDirectory.LOCK_FILE);
+      Set.of(
+          "lost+found",
+          "fixtures",
+          "token",
+          "member",
+          "newcomer",
+          RECOVERY,
+          DataDirectory.LOCK_FILE);
 
   /** Entries that a start needs, beside the data and the log. */
   private static final Pattern NEEDED =
       Pattern.compile(
-          "identity|lock|automatic-member|newcomer|history-limit|restored-from|client-certificates");
+          "identity|lock|automatic-member|newcomer|history-limit|restored-from|client-certificates|recovery");
 
   /** Folders with keys and values, beside the stores and the log. */
   private static final Pattern WITH_VALUES =
       Pattern.compile("snapshots|set-aside|replaced-store|etcd-before-takeover(-\\d+)?");
 
   private static final Pattern OTHERS =
-      Pattern.compile(
-          "log|last-run|fixtures|token|member|(wrong|damaged)-store|recovery-(code|doubt|note|claim)");
+      Pattern.compile("log|last-run|fixtures|token|member|(wrong|damaged)-store|recovery-note");
 
   private MemberFiles() {}
 

@@ -70,15 +70,27 @@ public final class SetAside {
       return;
     }
     try (LockFile lock = MemberFiles.lock(directory)) {
-      if (DataDirectory.holdsMember(directory) || RestoredDirectory.isUnfinished(directory)) {
-        Path marker = directory.resolve(RestoredDirectory.MARKER);
-        SealedFile.write(marker, new byte[0]);
-        MemberFiles.removeData(directory);
-        Files.delete(marker);
-        DurableFiles.syncDirectory(directory);
-      }
+      removeRestore(directory);
       moveData(former, directory);
       FileTrees.delete(former);
+    }
+  }
+
+  /** Deletes what a restore has written, whether or not it has ended. */
+  @SuppressWarnings("try") // The lock is only held.
+  public static void discardRestore(Path directory) throws IOException, StartException {
+    try (LockFile lock = MemberFiles.lock(directory)) {
+      removeRestore(directory);
+    }
+  }
+
+  private static void removeRestore(Path directory) throws IOException {
+    if (DataDirectory.holdsMember(directory) || RestoredDirectory.isUnfinished(directory)) {
+      Path marker = directory.resolve(RestoredDirectory.MARKER);
+      SealedFile.write(marker, new byte[0]);
+      MemberFiles.removeData(directory);
+      Files.delete(marker);
+      DurableFiles.syncDirectory(directory);
     }
   }
 

@@ -9,9 +9,10 @@ import io.metastore.protocol.logging.EventLog;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.Node;
 import io.metastore.raft.ProgramGate;
+import io.metastore.raft.Supervisor;
 import io.metastore.raft.directory.BlankDirectory;
 import io.metastore.raft.embedded.FrontEndProvider.FrontEnd;
-import io.metastore.raft.options.MisplacedException;
+import io.metastore.raft.options.NextStep;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.RemovedException;
 import io.metastore.raft.options.StartException;
@@ -27,18 +28,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Node of an embedded store, with its port for clients. A node that began as a founder without data
- * is started again if the cluster turns out to know it by other ids, or not at all (ADR 61). So is
- * an instance that was removed (ADR 80). A node that has failed is started again a few times, as a
- * supervisor would do with a server (ADR 87). Calls fail meanwhile.
+ * Node of an embedded store, with its port for clients. A {@link Supervisor} starts it again when
+ * it needs another place (ADR 61, 80), and a few times after a failure (ADR 87). Calls fail
+ * meanwhile.
  *
  * <p>Thread-safe.
  */
-final class EmbeddedNode implements AutoCloseable {
+final class EmbeddedNode implements AutoCloseable, Supervisor.Host<EmbeddedNode.Run> {
   /** Node that has started, and its port. */
   record Run(Node node, NodeMonitor monitor, FrontEnd frontEnd, CompletableFuture<Node> successor)
       implements AutoCloseable {
@@ -59,7 +60,7 @@ final class EmbeddedNode implements AutoCloseable {
   /** Start of a run, which leaves nothing running if it fails. */
   @FunctionalInterface
   interface Start {
-    Run run() throws StartException, InterruptedException;
+    Run run(NextStep step) throws StartException, InterruptedException;
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNode.class);
@@ -70,13 +71,8 @@ final class EmbeddedNode implements AutoCloseable {
   /** Pause before the first start after a failure. Each further pause is twice as long. */
   static final Duration FIRST_PAUSE = Duration.ofMillis(500);
 
-  static final int ATTEMPTS_MAX = 6;
-
   /** Watches that advance at one check. */
   private static final int PROGRESS_REQUESTS_MAX = 1000;
-
-  /** A node that fails sooner after its start counts as a failed attempt. */
-  private static final Duration STABLE = Duration.ofMinutes(1);
 
   private final NodeOptions options;
   private final Duration firstPause;
@@ -90,8 +86,9 @@ final class EmbeddedNode implements AutoCloseable {
   private volatile Run run;
   private volatile boolean runClosed;
 
-  // Starts since the last stable run. Only that task uses it.
-  private int attempts;
+  // Why the last run has ended, or null, and its next step. Only that task uses them.
+  private @Nullable Throwable cause;
+  private NextStep step = NextStep.END;
   // Watches that have not had their turn to advance. Only that task uses it.
   private Iterator<NodeFeed> unasked = feeds.iterator();
 
@@ -111,7 +108,7 @@ final class EmbeddedNode implements AutoCloseable {
     EventLog callers = EventLog.bind(EventLog.of(options.member().dataDirectory()));
     EmbeddedNode embedded;
     try {
-      embedded = new EmbeddedNode(options, firstPause, start, start.run());
+      embedded = new EmbeddedNode(options, firstPause, start, start.run(NextStep.START));
     } finally {
       EventLog.bind(callers);
     }
@@ -173,20 +170,50 @@ final class EmbeddedNode implements AutoCloseable {
   }
 
   private void supervise() throws InterruptedException {
-    while (!failure.isDone()) {
-      long began = System.nanoTime();
-      try {
-        awaitEnd(ProgramGate.of(run.node()));
-        run.successor().cancel(false);
-        return;
-      } catch (ExecutionException e) {
-        TaskErrors.awaitRoom();
-        if (System.nanoTime() - began > STABLE.toNanos()) {
-          attempts = 0;
-        }
-        replace(Objects.requireNonNullElse(e.getCause(), e));
+    Path directory = options.member().dataDirectory();
+    try {
+      Run last = new Supervisor<>(this, new Supervisor.Patience(directory, firstPause)).follow(run);
+      if (cause == null) {
+        last.successor().cancel(false);
+      } else {
+        abandon(cause);
       }
+    } catch (StartException e) {
+      String reason = String.valueOf(e.getMessage());
+      LogLine.error(LOG)
+          .addKeyValue("data-dir", directory)
+          .addKeyValue("because", reason)
+          .log("member cannot start again, the store has stopped");
+      Objects.requireNonNull(cause).addSuppressed(e);
+      failure.completeExceptionally(
+          step == NextStep.RETRY ? cause : new RefusedException(ErrorCode.OTHER, reason));
     }
+  }
+
+  @Override
+  public NextStep await(Run present) throws InterruptedException {
+    cause = null;
+    try {
+      awaitEnd(ProgramGate.of(present.node()));
+    } catch (ExecutionException e) {
+      TaskErrors.awaitRoom();
+      cause = Objects.requireNonNullElse(e.getCause(), e);
+    }
+    boolean joinsAnew =
+        cause instanceof RemovedException
+            && options.cluster().entry().addsItself()
+            && BlankDirectory.isOfFounder(options.member().dataDirectory());
+    step = joinsAnew ? NextStep.START : present.node().nextStep();
+    return step;
+  }
+
+  @Override
+  public Run start(NextStep next) throws StartException, InterruptedException {
+    Run ended = run;
+    run = start.run(next);
+    runClosed = false;
+    ended.successor().complete(run.node());
+    return run;
   }
 
   /**
@@ -229,41 +256,9 @@ final class EmbeddedNode implements AutoCloseable {
   }
 
   /** Ends the store, its node and its watches. */
-  private void abandon(Throwable cause) {
-    failure.completeExceptionally(cause);
+  private void abandon(Throwable reason) {
+    failure.completeExceptionally(reason);
     closeEnded();
-  }
-
-  /** Replaces the run that has ended, or else ends the store. */
-  private void replace(Throwable cause) throws InterruptedException {
-    Run ended = run;
-    boolean misplaced = isMisplaced(cause);
-    if (!misplaced && !ProgramGate.of(ended.node()).restarts()) {
-      abandon(cause);
-      return;
-    }
-    closeEnded();
-    try {
-      if (ProgramGate.of(ended.node()).hangs()) {
-        throw new StartException("a part of the member hangs, and may still write");
-      }
-      run = misplaced ? joinAgain() : recover();
-      runClosed = false;
-      ended.successor().complete(run.node());
-    } catch (StartException e) {
-      String reason = String.valueOf(e.getMessage());
-      log(LogLine.error(LOG), reason, "member cannot start again, the store has stopped");
-      cause.addSuppressed(e);
-      failure.completeExceptionally(
-          misplaced ? new RefusedException(ErrorCode.OTHER, reason) : cause);
-    }
-  }
-
-  private boolean isMisplaced(Throwable cause) {
-    return cause instanceof MisplacedException
-        || (cause instanceof RemovedException
-            && options.cluster().entry().addsItself()
-            && BlankDirectory.isOfFounder(options.member().dataDirectory()));
   }
 
   private void closeEnded() {
@@ -277,48 +272,12 @@ final class EmbeddedNode implements AutoCloseable {
     feeds.forEach(feed -> feed.end(ErrorCode.STOPPED));
   }
 
-  /** The program runs already, so it waits for an unavailable cluster without a limit. */
-  private Run joinAgain() throws StartException, InterruptedException {
-    while (true) {
-      try {
-        return start.run();
-      } catch (StartException e) {
-        if (e.kind() != StartException.Kind.UNAVAILABLE) {
-          throw e;
-        }
-        log(LogLine.warn(LOG), String.valueOf(e.getMessage()), "not joined, trying again");
-        TaskScope.pause(RETRY_INTERVAL.toNanos());
-      }
+  @Override
+  public void close(Run ended) throws StartException {
+    closeEnded();
+    if (ProgramGate.of(ended.node()).hangs()) {
+      throw new StartException("a part of the member hangs, and may still write");
     }
-  }
-
-  private Run recover() throws StartException, InterruptedException {
-    StartException last = new StartException("it fails again after each start");
-    Path directory = options.member().dataDirectory();
-    while (attempts < ATTEMPTS_MAX) {
-      TaskScope.pause(firstPause.toNanos() << attempts++);
-      TaskErrors.awaitRoom();
-      try {
-        // A start would create an empty store, and the program would go on without its data.
-        if (!Node.hasData(directory)) {
-          throw new StartException(directory + " no longer has the member's data");
-        }
-        return start.run();
-      } catch (StartException e) {
-        last = e;
-      } catch (RuntimeException | Error e) {
-        TaskErrors.awaitRoom();
-        last = new StartException(e.toString(), e);
-      }
-      log(LogLine.warn(LOG), String.valueOf(last.getMessage()), "member has not started again");
-    }
-    throw last;
-  }
-
-  private void log(LogLine line, String reason, String event) {
-    line.addKeyValue("data-dir", options.member().dataDirectory())
-        .addKeyValue("because", reason)
-        .log(event);
   }
 
   @Override

@@ -26,6 +26,7 @@ import io.metastore.raft.ProgramGate;
 import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.embedded.FrontEndProvider.FrontEnd;
 import io.metastore.raft.options.FileErrors;
+import io.metastore.raft.options.NextStep;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
@@ -147,7 +148,8 @@ public final class NodeProvider implements EmbeddedProvider<EmbeddedSetup, Metas
     List<URI> endpoints = planned == null ? List.of() : List.of(planned.url(options));
     NodeOptions ofNode = EmbeddedOptions.of(setup, engine, directory.path(), endpoints);
     EmbeddedNode embedded =
-        EmbeddedNode.start(ofNode, EmbeddedNode.FIRST_PAUSE, () -> start(ofNode, setup, planned));
+        EmbeddedNode.start(
+            ofNode, EmbeddedNode.FIRST_PAUSE, step -> start(ofNode, setup, planned, step));
     try {
       Metastore store =
           new TypedMetastore(
@@ -164,7 +166,7 @@ public final class NodeProvider implements EmbeddedProvider<EmbeddedSetup, Metas
   }
 
   private static EmbeddedNode.Run start(
-      NodeOptions given, EmbeddedSetup setup, @Nullable PlannedFrontEnd planned)
+      NodeOptions given, EmbeddedSetup setup, @Nullable PlannedFrontEnd planned, NextStep step)
       throws StartException, InterruptedException {
     OpenOptions options = setup.options();
     Optional<AutoCluster> automatic = options.cluster();
@@ -181,7 +183,9 @@ public final class NodeProvider implements EmbeddedProvider<EmbeddedSetup, Metas
             monitor.receiver());
     boolean lastingAndNew = options.directory().filter(path -> !Node.hasData(path)).isPresent();
     Node node =
-        automatic.isPresent() ? InstanceStart.run(ofNode, setup) : ProgramGate.start(ofNode, setup);
+        automatic.isPresent()
+            ? new InstanceStart(ofNode, setup, System.nanoTime()).run(step)
+            : ProgramGate.start(ofNode, setup, step);
     try {
       monitor.observe(node, ofNode.maintenance().quotaBytes());
       options.finalizeAfter().ifPresent(node::finalizeUpgradesAfter);

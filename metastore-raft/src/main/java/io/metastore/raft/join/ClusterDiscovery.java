@@ -4,7 +4,6 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.Enrolment;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.PeerResponse;
-import io.metastore.core.task.TaskScope;
 import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.options.ClusterEntry;
@@ -20,19 +19,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the cluster and the id of a member without data, as its {@link ClusterEntry} says (ADR 61).
- * It runs before the peer port is open. Only one thread may use it.
+ * Sends the join requests of a member with a fixed list and without data (ADR 61). It runs before
+ * the peer port is open. Only one thread may use it.
  */
 public final class ClusterDiscovery {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterDiscovery.class);
   private static final Duration GREETING_MAX = Duration.ofSeconds(3);
   private static final Duration ANSWER_MAX = ClusterProbe.STEP_MAX.multipliedBy(4);
-  private static final Duration SEARCH_MAX = Duration.ofSeconds(30);
-  private static final Duration PAUSE = Duration.ofMillis(200);
 
   private final NodeOptions options;
   private final ClusterProbe probe;
@@ -42,7 +40,6 @@ public final class ClusterDiscovery {
   // Outcomes of the last round: why each address gave no place, and what the answers allow.
   private final Map<String, String> reasons = new TreeMap<>();
   private boolean refused;
-  // A running cluster lacks this node, and may add it later.
   private boolean postponed;
 
   /** Creates the discovery without starting it. */
@@ -61,56 +58,45 @@ public final class ClusterDiscovery {
   }
 
   /**
-   * Returns the node's identity. That of a founder may be provisional: see {@link FounderCheck}.
+   * Answers to a join request at each listed address.
    *
-   * @throws StartException if a member refuses the node, or none gives it a place in time
+   * @param place null unless a member has given this node a place
+   * @param postponed true if a running cluster lacks this node, and may add it later
    */
-  public DataDirectory.Identity identity() throws StartException, InterruptedException {
-    return switch (options.cluster().entry().idSource()) {
-      case DERIVED -> new FounderCheck(founder, probe).identity(/* strict= */ false);
-      case VERIFIED -> new FounderCheck(founder, probe).identity(/* strict= */ true);
-      case LOOKED_UP -> MemberIdentity.lookUp(options, probe::ask);
-      case REQUESTED -> requestJoin();
-    };
-  }
+  public record Round(
+      DataDirectory.@Nullable Identity place, boolean refused, boolean postponed, String reason) {}
 
-  private DataDirectory.Identity requestJoin() throws StartException, InterruptedException {
-    List<String> others =
-        options.cluster().initialCluster().values().stream()
-            .map(PeerUrls::address)
-            .filter(address -> !address.equals(ownAddress()))
-            .sorted()
-            .toList();
-    if (others.isEmpty() && !mayFound) {
+  /** Refuses a node that has nobody to ask, or whose address belongs to a running member. */
+  public void requireJoinable() throws StartException {
+    if (others().isEmpty() && !mayFound) {
       throw new StartException(
           "member "
               + founder.name()
               + " cannot join by its own peer URL: name the peer URL of another member");
     }
     requireNoMemberAtOwnAddress();
-    long deadline = System.nanoTime() + SEARCH_MAX.toNanos();
-    while (true) {
-      refused = false;
-      postponed = false;
-      for (String address : others) {
-        Optional<DataDirectory.Identity> place = ask(address);
-        if (place.isPresent()) {
-          return place.get();
-        }
+  }
+
+  /** Asks the other listed members in turn, until one gives this node a place. */
+  public Round requestJoin() {
+    refused = false;
+    postponed = false;
+    for (String address : others()) {
+      Optional<DataDirectory.Identity> place = ask(address);
+      if (place.isPresent()) {
+        return new Round(place.get(), false, false, "");
       }
-      if (mayFound && !refused && !postponed) {
-        // Safe even if a cluster exists: only all listed members together found one.
-        return founder;
-      }
-      boolean hopeless = refused && !postponed;
-      if (hopeless || System.nanoTime() - deadline > 0) {
-        String message =
-            "member %s cannot join by the peer URLs of other members: %s"
-                .formatted(founder.name(), reasons);
-        throw hopeless ? new StartException(message) : StartException.unavailable(message);
-      }
-      TaskScope.pause(PAUSE.toNanos());
     }
+    String reason = "member " + founder.name() + " cannot join by the peer URLs of other members: ";
+    return new Round(null, refused, postponed, reason + reasons);
+  }
+
+  private List<String> others() {
+    return options.cluster().initialCluster().values().stream()
+        .map(PeerUrls::address)
+        .filter(address -> !address.equals(ownAddress()))
+        .sorted()
+        .toList();
   }
 
   private String ownAddress() {

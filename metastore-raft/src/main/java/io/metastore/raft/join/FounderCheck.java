@@ -60,7 +60,8 @@ public record FounderCheck(
    *
    * @param strict true to fail if a listed member is in a cluster without this node
    */
-  DataDirectory.Identity identity(boolean strict) throws StartException, InterruptedException {
+  public DataDirectory.Identity identity(boolean strict)
+      throws StartException, InterruptedException {
     Map<String, Greeting> foreign = foreign();
     if (foreign.entrySet().stream().anyMatch(at -> isRestored(at.getKey(), at.getValue()))) {
       // Also those that are down now: the one that returns may be unable to lead without this one.

@@ -5,6 +5,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.consensus.Consensus;
+import io.metastore.core.consensus.Reply;
 import io.metastore.core.member.ClusterStore;
 import io.metastore.core.member.Upgrades;
 import io.metastore.core.message.InstanceState;
@@ -12,6 +13,7 @@ import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberCommand;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
+import io.metastore.core.message.Proposal;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
@@ -112,9 +114,12 @@ public final class Membership implements AutoCloseable {
    * Turns on automatic membership, before the start.
    *
    * @param answers answers other instances, and does not block
+   * @param keepsSeal true if the caller decides when a seal ends
    * @return completes when this member was removed, which is then no failure
    */
-  public CompletableFuture<Void> automate(Function<InstanceState, PeerResponse.Builder> answers) {
+  public CompletableFuture<Void> automate(
+      Function<InstanceState, PeerResponse.Builder> answers, boolean keepsSeal) {
+    own.setKeepsSeal(keepsSeal);
     instances = answers;
     return removed.copy();
   }
@@ -176,6 +181,12 @@ public final class Membership implements AutoCloseable {
   /** Executes a change that another member forwarded; see {@link MemberChanges#execute}. */
   public CompletableFuture<List<Member>> change(MemberCommand change, Duration timeout) {
     return calls.fork(timeout, deadline -> changes.execute(change, deadline));
+  }
+
+  /** Proposes a command that takes effect only in one term, without the checks of a change. */
+  public CompletableFuture<Reply> propose(MemberCommand command, long term, Duration timeout) {
+    Proposal proposal = Proposal.newBuilder().setOnlyInTerm(term).setMember(command).build();
+    return changes.consensus().log().propose(proposal, timeout);
   }
 
   /** Reacts to a change of the table of members, or of the leader or configuration of the log. */

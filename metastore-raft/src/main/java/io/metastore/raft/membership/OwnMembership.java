@@ -5,10 +5,13 @@ import io.metastore.api.storage.StorageView;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.member.MemberTable;
+import io.metastore.core.member.StoredSeal;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberCommand;
 import io.metastore.core.message.MemberPromoteRequest;
 import io.metastore.core.message.Proposal;
+import io.metastore.core.message.Seal;
+import io.metastore.core.message.SealChange;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.Chore;
 import io.metastore.core.task.Ticks;
@@ -35,7 +38,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Task that maintains this member's own entry in the table of members. The first leader sets the
  * version of the cluster and writes its founders into the table, and each member publishes its name
- * and client URLs. A member that was removed stops.
+ * and client URLs. A member that was removed stops. A leader without the automatic restore ends a
+ * seal, because nothing else would.
  *
  * <p>Thread-safe; one task runs {@link #run}.
  */
@@ -56,6 +60,8 @@ final class OwnMembership {
   private final Consensus consensus;
   private final UpgradeFacade upgrades;
   private final Chore chore = new Chore();
+  // Set before the task starts.
+  private volatile boolean keepsSeal;
 
   /** Creates the task without starting it. */
   OwnMembership(
@@ -71,6 +77,10 @@ final class OwnMembership {
     this.views = views;
     this.consensus = consensus;
     this.upgrades = upgrades;
+  }
+
+  void setKeepsSeal(boolean keeps) {
+    keepsSeal = keeps;
   }
 
   /** Ends the present pause, because something has changed. */
@@ -139,11 +149,13 @@ final class OwnMembership {
     List<Member> members;
     boolean removed;
     Optional<Member> own;
+    Seal seal;
     try (PublishedView view = views.acquire()) {
       StorageView store = view.view();
       own = MemberTable.find(store, self);
       removed = MemberTable.isRemoved(store, self);
       members = MemberTable.list(store);
+      seal = StoredSeal.of(store);
     } catch (MetastoreException e) {
       // The store is closed, because the node stops.
       return true;
@@ -163,6 +175,10 @@ final class OwnMembership {
               .setBootstrap(
                   io.metastore.core.message.MemberTable.newBuilder().addAllMembers(founders()))
               .build());
+    }
+    if (!keepsSeal && seal.getSerializedSize() > 0 && log.isLeaderReady()) {
+      propose(
+          MemberCommand.newBuilder().setSeal(SealChange.newBuilder().setExpected(seal)).build());
     }
     if (own.filter(this::awaitsVote).isPresent()) {
       return false;

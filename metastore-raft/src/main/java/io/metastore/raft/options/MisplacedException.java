@@ -7,9 +7,12 @@ package io.metastore.raft.options;
 public final class MisplacedException extends Exception {
   private static final long serialVersionUID = 1L;
 
+  private final NextStep step;
+
   /** Creates the failure with a message of its own. */
-  public MisplacedException(String message) {
+  public MisplacedException(String message, NextStep step) {
     super(message, null, false, false);
+    this.step = step;
   }
 
   /**
@@ -18,11 +21,14 @@ public final class MisplacedException extends Exception {
    * @param address where a member of the other cluster answers
    */
   public MisplacedException(String name, String address) {
-    super(
+    this(
         "member %s has no data, and the member at %s is in a running cluster: this member starts again to join it"
             .formatted(name, address),
-        null,
-        false,
-        false);
+        NextStep.START);
+  }
+
+  /** Returns what the next start does. */
+  public NextStep step() {
+    return step;
   }
 }

@@ -43,7 +43,10 @@ final class ArchiveRecoveryTest {
     damaged[damaged.length - 1] ^= 1;
     Files.setLastModifiedTime(Files.write(file, damaged), FileTime.fromMillis(0));
     var recovery =
-        new ArchiveRecovery(Nodes.options(temp, "memory"), BackupPlan.archive(archive.toUri()));
+        new ArchiveRecovery(
+            Nodes.options(temp, "memory"),
+            BackupPlan.archive(archive.toUri()),
+            new StateFile(temp));
     String obstacle = recovery.attempt().orElseThrow();
 
     // Only a download would notice this repair.

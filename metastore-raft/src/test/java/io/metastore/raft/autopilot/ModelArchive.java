@@ -1,26 +1,27 @@
 package io.metastore.raft.autopilot;
 
+import io.metastore.core.message.Epoch;
+import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /**
- * Archive of a {@link ModelSite}, from which a lost cluster is restored. A leader writes it once in
- * each interval, and when its leadership ends. So it is complete after orderly stops.
+ * Archive of a {@link ModelSite}. A leader uploads its log once in each interval. A cluster can be
+ * restored when its first snapshot is complete; until then its parent stands in.
  */
 final class ModelArchive {
-  // Null while the archive is empty.
-  @Nullable ModelCluster cluster;
-  long index;
-  // Ids of the clusters that a takeover has claimed.
-  final Set<Long> claimed = new HashSet<>();
-  private final Map<Long, List<StopNote>> notes = new HashMap<>();
+  final long interval;
+  // Times until which the whole archive is away, and until which uploads fail.
+  long outUntil;
+  long failsUntil;
+  // Longest time of an upload.
+  int uploadSeconds = 1;
   private final ModelSite site;
-  private final long interval;
+  private final List<Epoch> epochs = new ArrayList<>();
+  // The clusters that can be restored, by their ids, which grow.
+  private final TreeMap<Long, Fence.Data> restorable = new TreeMap<>();
   private long written;
 
   ModelArchive(ModelSite site, int intervalSeconds) {
@@ -28,24 +29,99 @@ final class ModelArchive {
     interval = (long) intervalSeconds * ModelSite.SECOND;
   }
 
-  void write(ModelCluster led, boolean last) {
-    if (last || !led.equals(cluster) || site.now - written >= interval) {
-      cluster = led;
-      index = led.index;
-      written = site.now;
+  Epoch last() {
+    return lastOf(epochs);
+  }
+
+  private static Epoch lastOf(List<Epoch> all) {
+    return all.isEmpty() ? Epoch.getDefaultInstance() : all.getLast();
+  }
+
+  Optional<Fence.Data> newest() {
+    return restorable.isEmpty() ? Optional.empty() : Optional.of(restorable.lastEntry().getValue());
+  }
+
+  boolean isSilent() {
+    return site.now - written > interval * 5 / 4 + 2 * ModelSite.SECOND;
+  }
+
+  boolean takesUploadsOf(ModelPod pod) {
+    return answers(pod) && site.now >= failsUntil && site.now >= pod.mountedFrom;
+  }
+
+  private boolean answers(ModelPod pod) {
+    return site.now >= outUntil && !(pod.cutOff && site.cutsArchive);
+  }
+
+  /** Records a sign of an upload that is under way. */
+  void touch() {
+    written = site.now;
+  }
+
+  /** Completes an upload of a cluster's log. */
+  void write(ModelCluster led, long index, boolean withSnapshot) {
+    written = site.now;
+    if (withSnapshot || restorable.containsKey(led.id)) {
+      restorable.put(led.id, new Fence.Data(led.id, index, site.now, led.ancestors));
     }
   }
 
-  List<StopNote> notes(ModelCluster of) {
-    return notes.computeIfAbsent(of.id, id -> new ArrayList<>());
+  /** Returns the archive as one process of a pod sees it. Each call may be slow, or fail. */
+  Fence.Archive seenBy(ModelPod pod) {
+    return new View(pod, pod.life);
   }
 
-  /** Returns true if a takeover has made a cluster that has not written the archive yet. */
-  boolean awaitsSuccessor() {
-    return cluster != null && claimed.contains(cluster.id);
-  }
+  private final class View implements Fence.Archive {
+    private final ModelPod pod;
+    private final int life;
 
-  boolean canBeRestored() {
-    return cluster != null && site.now - written > interval * 5 / 4 + 2 * ModelSite.SECOND;
+    View(ModelPod pod, int life) {
+      this.pod = pod;
+      this.life = life;
+    }
+
+    @Override
+    public String address() {
+      return "archive";
+    }
+
+    private List<Epoch> files() throws IOException {
+      if (!answers(pod)) {
+        throw new IOException("the archive does not answer");
+      }
+      return site.now >= pod.mountedFrom ? epochs : pod.belowMountPoint;
+    }
+
+    @Override
+    public Epoch last() throws IOException {
+      Epoch last = lastOf(files());
+      pod.betweenSteps(life);
+      return last;
+    }
+
+    @Override
+    public boolean create(Epoch next) throws IOException {
+      // A request may arrive after the end of its process.
+      site.delay();
+      List<Epoch> files = files();
+      boolean absent = next.getNumber() > lastOf(files).getNumber();
+      if (absent) {
+        files.add(next);
+        written = site.now >= pod.mountedFrom ? site.now : written;
+        site.log("%s creates %s".formatted(pod.address, next.toString().replace('\n', ' ')));
+      }
+      pod.betweenSteps(life);
+      site.mayLoseAnswer();
+      return absent;
+    }
+
+    @Override
+    public Optional<Fence.Data> newest() throws IOException {
+      var unused = files();
+      Optional<Fence.Data> found =
+          site.now >= pod.mountedFrom ? ModelArchive.this.newest() : Optional.empty();
+      pod.betweenSteps(life);
+      return found;
+    }
   }
 }

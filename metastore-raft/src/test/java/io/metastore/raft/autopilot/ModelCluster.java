@@ -1,6 +1,7 @@
 package io.metastore.raft.autopilot;
 
 import io.metastore.core.message.InstanceState;
+import io.metastore.core.message.Seal;
 import io.metastore.raft.autopilot.Assessment.Contact;
 import io.metastore.raft.autopilot.Assessment.Sighting;
 import io.metastore.raft.autopilot.MemberPolicy.Move;
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Raft without messages, for the {@link Orchestrator}. There is a leader while most voters run. The
- * leader acknowledges one write in each tick, and makes the changes of the real {@link
- * MemberPolicy}. The changes that are due take no time, so no pod fails between two of them.
+ * leader acknowledges one write in each tick unless it is sealed, and makes the changes of the real
+ * {@link MemberPolicy}. The changes that are due take no time, so no pod fails between two of them.
  */
 final class ModelCluster {
   final long id;
@@ -34,14 +35,22 @@ final class ModelCluster {
   @Nullable MemberPolicy policy;
   long index;
   long ledUntil;
-  boolean takenOver;
+  long term;
+  boolean hasRun;
+  Seal seal = Seal.getDefaultInstance();
+  List<Long> ancestors = List.of();
+  // Null without a leader or an archive.
+  @Nullable ModelLeader sealer;
+  // True if a restore has replaced this cluster without a seal, and if a member could not know
+  // that.
+  boolean fenced;
+  boolean unaware;
   private final ModelSite site;
 
-  ModelCluster(ModelSite site, long founder, long index) {
+  ModelCluster(ModelSite site, long index) {
     this.site = site;
     this.index = index;
     id = site.nextId();
-    members.put(founder, true);
     site.clusters.add(this);
   }
 
@@ -51,6 +60,20 @@ final class ModelCluster {
 
   boolean excuses(ModelPod pod) {
     return leader != null && leader.assessment.excused().contains(pod.member);
+  }
+
+  boolean keepsMajority() {
+    return policy != null && policy.keepsMajority(answering());
+  }
+
+  List<Long> awaitingSeal() {
+    return policy == null ? List.of() : policy.awaitingSeal(answering());
+  }
+
+  private Map<Long, InstanceState> answering() {
+    Map<Long, InstanceState> answering = new HashMap<>(reports);
+    answering.keySet().removeIf(id -> !members.containsKey(id) || contact(id) != Contact.ANSWERS);
+    return answering;
   }
 
   int voters() {
@@ -73,12 +96,8 @@ final class ModelCluster {
       return;
     }
     ledUntil = site.now;
-    index++;
-    site.require(!site.losesNothing || index > site.acknowledged, "an acknowledged write is lost");
-    site.require(!takenOver, "a takeover has made a second cluster");
-    site.acknowledged = index;
-    if (site.archive != null && leading.reachesArchive()) {
-      site.archive.write(this, /* last= */ false);
+    if (!seal.getSealed()) {
+      write();
     }
     for (ModelPod pod : present) {
       uncalled.remove(pod.member);
@@ -86,6 +105,15 @@ final class ModelCluster {
       reports.put(pod.member, pod.state().build());
     }
     steer(leading, ModelSite.TICK);
+  }
+
+  private void write() {
+    index++;
+    site.require(
+        site.archive == null || id >= site.writer || unaware, "an older cluster takes writes");
+    site.require(!site.losesNothing || index > site.acknowledged, "an acknowledged write is lost");
+    site.writer = Math.max(site.writer, id);
+    site.acknowledged = index;
   }
 
   private void steer(ModelPod leading, Duration passed) {
@@ -96,19 +124,20 @@ final class ModelCluster {
     policy = leading.assessment.add(all, leading.member, passed).orElse(null);
     Optional<Move> move = Optional.ofNullable(policy).flatMap(MemberPolicy::next);
     move.ifPresent(this::change);
-    if (move.isPresent()) {
-      site.pods(pod -> equals(pod.cluster) && pod.runs() && pod.cutOff == leading.cutOff)
-          .forEach(pod -> pod.learnVoters(this));
-    }
     if (move.isPresent() && leading.equals(leader)) {
       steer(leading, Duration.ZERO);
     }
   }
 
   private void elect(@Nullable ModelPod next) {
-    if (leader != null && site.archive != null && leader.reachesArchive()) {
-      site.archive.write(this, /* last= */ true);
+    if (leader == null && next == null) {
+      return;
     }
+    term++;
+    sealer =
+        next == null || site.archive == null
+            ? null
+            : new ModelLeader(site, site.archive, this, next);
     leader = next;
     policy = null;
     reports.clear();

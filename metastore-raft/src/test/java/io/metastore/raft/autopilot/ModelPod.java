@@ -1,20 +1,25 @@
 package io.metastore.raft.autopilot;
 
 import io.metastore.api.AutoCluster;
+import io.metastore.core.message.Epoch;
 import io.metastore.core.message.InstanceState;
 import io.metastore.core.message.LastEntry;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pod with a disk, whose process follows the real {@link Founding}, {@link StartPolicy} and {@link
- * RecoveryOffer}. A process that ends is started again.
+ * Pod with a disk, whose process follows the real {@link Founding}, {@link StartPolicy}, {@link
+ * Fence} and {@link RecoveryOffer}. A process that ends is started again.
  */
 final class ModelPod {
   /** The peer port is closed while the process is down, and while it opens its store. */
@@ -25,6 +30,17 @@ final class ModelPod {
     RUNNING
   }
 
+  /** Member whose data are set aside for a restore. */
+  private record Former(ModelCluster cluster, long member, long index, boolean caughtUp) {}
+
+  /** Restore of some data, which become those of the next cluster. */
+  private record Restore(Epoch base, Fence.Data data, ModelCluster next) {}
+
+  /** Ends the step of a process that has ended. */
+  private static final class Ended extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
   private static final long NEVER = Long.MAX_VALUE;
 
   final String address;
@@ -32,8 +48,9 @@ final class ModelPod {
   long listedFrom;
   // True for a release that crashes soon after it is ready.
   boolean crashes;
-  // False for release 0.7.0.
-  boolean takesOver = true;
+  // Until then, the pod sees an empty folder instead of the archive.
+  long mountedFrom;
+  final List<Epoch> belowMountPoint = new ArrayList<>();
   // Such pods reach only each other, and DNS hides each side from the other.
   boolean cutOff;
 
@@ -43,8 +60,10 @@ final class ModelPod {
   long index;
   String restored = "";
   private boolean caughtUp;
-  private boolean noted;
-  private List<Long> voters = List.of();
+  Epoch known = Epoch.getDefaultInstance();
+  private boolean hadData;
+  private @Nullable Former former;
+  private @Nullable Restore provisional;
   private String keptCode = "";
   private long codeIssued;
   private long codeKept;
@@ -52,7 +71,12 @@ final class ModelPod {
   // The process.
   Assessment assessment;
   boolean ready;
-  private boolean crashed;
+  // Counts the processes.
+  int life;
+  private boolean yields;
+  private boolean waitsForArchive;
+  private long answered;
+  private long readDue;
   private Founding founding;
   private Phase phase = Phase.DOWN;
   private String orderedCode = "";
@@ -106,6 +130,8 @@ final class ModelPod {
   /** Ends the process at once. The next one starts after some seconds. */
   void kill(int seconds) {
     site.log("ends: " + this);
+    life++;
+    yields = false;
     phase = Phase.DOWN;
     due = site.now + (long) seconds * ModelSite.SECOND;
     ready = false;
@@ -114,20 +140,22 @@ final class ModelPod {
     pausedUntil = 0;
   }
 
-  /** Ends the process before it can complete the archive. */
-  void crash(int seconds) {
-    crashed = true;
-    kill(seconds);
-  }
-
-  boolean reachesArchive() {
-    return !crashed && !(cutOff && site.cutsArchive);
+  /** Lets time pass between two steps of a process, which may end meanwhile. */
+  void betweenSteps(int process) {
+    site.delay();
+    if (process == life && site.crashesBetweenSteps && site.random.nextInt(30) == 0) {
+      kill(site.random.nextInt(20));
+    }
+    if (process != life) {
+      throw new Ended();
+    }
   }
 
   /** Lets the process hand over its vote. */
   void stop(Runnable afterwards) {
     stopsAt = site.now + AutoCluster.HANDOVER_MAX.toSeconds() * ModelSite.SECOND;
     afterStop = afterwards;
+    answered = site.now;
     ready = false;
   }
 
@@ -154,26 +182,29 @@ final class ModelPod {
       index = leading.index - (lags ? 1 : 0);
       caughtUp = true;
     }
-    learnVoters(leading);
     withdrawCode();
   }
 
-  void learnVoters(ModelCluster leading) {
-    voters = leading.members.keySet().stream().filter(leading.members::get).toList();
+  void tick() {
+    try {
+      if (!isPaused() && site.pods.contains(this)) {
+        step();
+      }
+      if (runs() && cluster != null && equals(cluster.leader) && cluster.sealer != null) {
+        cluster.sealer.tick();
+      }
+    } catch (Ended e) {
+      site.log("the step has ended with its process: " + this);
+    }
   }
 
-  void tick() {
-    if (isPaused()) {
-      return;
-    }
+  private void step() {
     if (stopsAt != NEVER) {
-      if (!hasLeader()
-          || site.now > stopsAt
-          || verdict(MemberPolicy::allStop)
-          || Objects.requireNonNull(cluster).excuses(this)) {
-        announceStop();
+      if (mayGo()) {
         afterStop.run();
       }
+    } else if (waitsForArchive) {
+      return;
     } else if (phase == Phase.RUNNING) {
       run();
     } else if (phase == Phase.ENTERING) {
@@ -182,32 +213,26 @@ final class ModelPod {
       start();
     } else if (site.now >= due) {
       phase = Phase.RUNNING;
+      provisional = null;
+      former = null;
+      Objects.requireNonNull(cluster).hasRun = true;
       assessment = new Assessment(site.settings, Duration.ofSeconds(1));
       offer.resume(keptCode, ModelSite.TICK.multipliedBy(site.now - codeKept));
     }
   }
 
-  private void announceStop() {
-    if (site.archive != null
-        && cluster != null
-        && takesOver
-        && runs()
-        && reachesArchive()
-        && cluster.members.containsKey(member)) {
-      site.archive
-          .notes(cluster)
-          .add(new StopNote(member, /* term= */ 0, state().getLast(), voters));
-      noted = true;
+  private boolean mayGo() {
+    if (!hasLeader()) {
+      return site.archive == null || !runs() || site.now - answered > 5 * ModelSite.SECOND;
     }
-  }
-
-  /** Returns false if the member must not run yet. */
-  private boolean withdrawNote() {
-    if (noted && site.archive != null && cluster != null && reachesArchive()) {
-      site.archive.notes(cluster).removeIf(note -> note.member() == member);
-      noted = site.archive.claimed.contains(cluster.id);
+    answered = site.now;
+    ModelCluster led = Objects.requireNonNull(cluster);
+    if (led.sealer == null) {
+      return site.now > stopsAt || verdict(MemberPolicy::allStop) || led.excuses(this);
     }
-    return !noted;
+    return led.excuses(this)
+        || led.sealer.released.contains(member)
+        || (site.now > stopsAt && led.keepsMajority());
   }
 
   private boolean verdict(Predicate<MemberPolicy> question) {
@@ -215,51 +240,129 @@ final class ModelPod {
   }
 
   private void start() {
-    phase = Phase.ENTERING;
-    crashed = false;
     started = site.now;
+    undo();
+  }
+
+  private void undo() {
+    if (provisional != null) {
+      provisional = null;
+      restored = "";
+      cluster = null;
+      member = 0;
+      index = 0;
+      caughtUp = false;
+    }
+    if (former != null) {
+      cluster = former.cluster();
+      member = former.member();
+      index = former.index();
+      caughtUp = former.caughtUp();
+      former = null;
+    }
+    findPlace();
+  }
+
+  /** Begins anew with what the directory holds now. */
+  private void findPlace() {
+    phase = Phase.ENTERING;
     orderedCode = site.code;
-    InstanceState.Builder self = identity().setKnowsCluster(member != 0 || !restored.isEmpty());
+    InstanceState.Builder self =
+        identity().setKnowsCluster(hadData || member != 0 || !restored.isEmpty());
     if (member == 0) {
       self.setName(address + "-" + site.nextId()).setOrderedCode(orderedCode);
     }
     founding = new Founding(self.build(), site.settings);
-    enter();
+    if (site.archive != null && cluster != null && readEpoch(site.archive, cluster)) {
+      setAside();
+    } else {
+      enter();
+    }
+  }
+
+  /** Returns true if the member counts as empty from now on. */
+  private boolean readEpoch(ModelArchive archive, ModelCluster own) {
+    boolean led =
+        site.survey(this, founding.state().build())
+            .any(one -> one.getHasLeader() && (one.getCluster() == own.id || one.getRemoved()));
+    if (!led || Fence.isReplaced(known, own.id)) {
+      phase = Phase.OPENING;
+      Optional<Epoch> last = call(() -> new Fence(archive.seenBy(this), own.id).renew());
+      known = last.filter(epoch -> epoch.getNumber() > 0).orElse(known);
+      own.unaware |= own.fenced && own.hasRun && !Fence.isReplaced(known, own.id);
+      phase = Phase.ENTERING;
+    }
+    if (Fence.isReplaced(known, own.id)) {
+      founding.supersede();
+    } else if (yields && !led && Fence.isExpendable(known, own.id)) {
+      former = new Former(own, member, index, caughtUp);
+    }
+    yields = false;
+    return former != null || known.getEndedList().contains(own.id);
+  }
+
+  private void setAside() {
+    site.log("counts as empty: " + this);
+    hadData = true;
+    cluster = null;
+    member = 0;
+    index = 0;
+    caughtUp = false;
+    findPlace();
+  }
+
+  /** Returns empty after a failure. */
+  private <T> Optional<T> call(Callable<T> steps) {
+    waitsForArchive = true;
+    try {
+      return Optional.of(steps.call());
+    } catch (RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      return Optional.empty();
+    } finally {
+      waitsForArchive = false;
+    }
+  }
+
+  /** Returns the last epoch and the newest data; empty if they allow no restore now. */
+  private Optional<Map.Entry<Epoch, Fence.Data>> source(ModelArchive archive) throws IOException {
+    Fence.Archive seen = archive.seenBy(this);
+    Epoch last = seen.last();
+    Optional<Fence.Data> newest = seen.newest();
+    return newest
+        .filter(data -> archive.isSilent() && Fence.isWhole(last, newest))
+        .map(data -> Map.entry(last, data));
   }
 
   private void enter() {
     Duration waited = ModelSite.TICK.multipliedBy(site.now - started);
     ModelArchive archive = site.archive;
-    boolean restores = archive != null && archive.cluster != null && index == 0;
+    boolean restores = archive != null && archive.newest().isPresent() && index == 0;
     Survey found = site.survey(this, founding.state().build());
     StartPolicy policy = founding.conclude(found, waited, /* mayClaim= */ !restores);
     StartPolicy.Action action = policy.decide().action();
     if (member != 0 && policy.isStranded()) {
-      cluster = null;
-      member = 0;
-      start();
+      setAside();
       return;
     }
     boolean begins = action == StartPolicy.Action.CLAIM || action == StartPolicy.Action.RESTORE;
-    if (begins && archive != null && restores && archive.canBeRestored()) {
-      index = archive.index;
-      restored = "archive" + index;
-      site.log("restores: " + this);
-      start();
+    if (begins && archive != null && restores && restore(archive)) {
       return;
     }
     switch (action) {
-      case RESUME -> {
-        if (withdrawNote()) {
-          open();
-        }
-      }
+      case RESUME -> open();
       case FOUND -> {
+        if (archive != null && provisional != null) {
+          claim(archive, provisional, found);
+          return;
+        }
         site.require(
             site.pods(pod -> pod.index > index).isEmpty(), "a cluster is founded beside data");
-        found();
+        found(new ModelCluster(site, index));
       }
-      case JOIN -> join(site.led().getFirst());
+      case JOIN -> join(site.cluster(policy.contacts().getFirst().getCluster()));
+      case UNDO -> undo();
       case REFUSE -> kill(10);
       case CLAIM, RESTORE, WAIT -> {
         if (waited.compareTo(site.settings.startTimeout()) > 0) {
@@ -269,24 +372,69 @@ final class ModelPod {
     }
   }
 
+  private boolean restore(ModelArchive archive) {
+    if (site.now < readDue) {
+      return false;
+    }
+    readDue = site.within(4);
+    var source = call(() -> source(archive)).flatMap(found -> found).orElse(null);
+    if (source == null) {
+      return false;
+    }
+    index = source.getValue().index();
+    ModelCluster parent = site.cluster(source.getValue().cluster());
+    ModelCluster next = new ModelCluster(site, index);
+    next.ancestors = Stream.concat(Stream.of(parent.id), parent.ancestors.stream()).toList();
+    next.removed.addAll(parent.removed);
+    next.removed.addAll(List.of(parent.id, source.getKey().getCluster()));
+    provisional = new Restore(source.getKey(), source.getValue(), next);
+    restored = StartPolicy.AUTOMATIC;
+    site.log("restores: " + this);
+    findPlace();
+    return true;
+  }
+
+  private void claim(ModelArchive archive, Restore restore, Survey found) {
+    Fence fence = new Fence(archive.seenBy(this), restore.next().id);
+    Optional<Boolean> won = call(() -> fence.claim(restore.base(), restore.data()));
+    if (won.isEmpty()) {
+      return;
+    } else if (!won.get()) {
+      undo();
+      return;
+    }
+    site.require(
+        !site.losesNothing || index >= site.acknowledged, "a restore loses an acknowledged write");
+    site.require(!found.any(Survey::hasData), "a restore replaces a disk that answers");
+    for (ModelPod pod :
+        site.pods(pod -> pod.phase == Phase.RUNNING || pod.phase == Phase.OPENING)) {
+      if (pod.cluster != null && archive.last().getFencedList().contains(pod.cluster.id)) {
+        pod.cluster.unaware = true;
+      }
+    }
+    archive.last().getFencedList().forEach(id -> site.cluster(id).fenced = true);
+    restored = "";
+    found(restore.next());
+    site.onClaim.accept(this);
+  }
+
   private void open() {
     phase = Phase.OPENING;
-    noted = false;
     due = site.within(3);
   }
 
-  private ModelCluster found() {
+  private ModelCluster found(ModelCluster founded) {
     member = site.nextId();
     caughtUp = true;
-    ModelCluster founded = new ModelCluster(site, member, index);
+    founded.members.put(member, true);
     cluster = founded;
-    voters = List.of(member);
     site.log("founds: " + this);
     open();
     return founded;
   }
 
   private void join(ModelCluster joined) {
+    former = null;
     // Other data are set aside, and rank below each copy of this cluster's.
     index = joined.equals(cluster) ? index : Math.min(index, 1);
     cluster = joined;
@@ -326,42 +474,27 @@ final class ModelPod {
       }
       if (RecoveryOffer.isOrdered(self, Stream.concat(Stream.of(self), found.states()).toList())) {
         recover(Objects.requireNonNull(cluster));
-      } else if (takesOver
-          && reachesArchive()
-          && site.archive != null
-          && site.archive.canBeRestored()) {
-        takeOverIfDue(Objects.requireNonNull(cluster), site.archive, found);
+      } else if (site.archive != null && !offer.code().isEmpty() && site.now >= readDue) {
+        readDue = site.within(4);
+        ModelArchive archive = site.archive;
+        var unused = call(() -> yieldIfDue(archive, found));
       }
     }
   }
 
-  private void takeOverIfDue(ModelCluster lost, ModelArchive archive, Survey found) {
+  private boolean yieldIfDue(ModelArchive archive, Survey found) throws IOException {
     InstanceState self = state().build();
-    Takeover.Log log = new Takeover.Log(self.getLast(), voters, voters);
-    Takeover takeover = new Takeover(self, log, this::knowsAsRemoved, site.settings, found);
-    ModelCluster last = Objects.requireNonNull(archive.cluster);
-    ModelCluster ended = last.id > lost.id ? last : lost;
-    Takeover.Evidence evidence =
-        new Takeover.Evidence(
-            ended.id,
-            ended.equals(last) ? archive.index : 0,
-            archive.notes(ended),
-            archive.claimed.contains(ended.id));
-    Optional<Takeover.Source> source =
-        takeover.isDue() ? takeover.source(evidence, index, caughtUp) : Optional.empty();
-    if (source.isEmpty()) {
-      return;
+    Epoch last = archive.seenBy(this).last();
+    known = last.getNumber() > 0 ? last : known;
+    boolean due =
+        Fence.isExpendable(last, self.getCluster())
+            && new StartPolicy(self, false, Duration.ZERO, site.settings, found).mayYield()
+            && source(archive).isPresent();
+    if (!stops() && (due || Fence.isReplaced(last, self.getCluster()))) {
+      kill(0);
+      yields = due;
     }
-    boolean fromArchive = source.get() == Takeover.Source.ARCHIVE;
-    index = fromArchive ? archive.index : index;
-    site.require(index >= site.acknowledged, "a takeover loses an acknowledged write");
-    archive.claimed.add(ended.id);
-    ended.takenOver = true;
-    Set<Long> replaced = replace(lost);
-    if (fromArchive) {
-      replaced.addAll(last.removed);
-      replaced.add(last.id);
-    }
+    return due;
   }
 
   private void withdrawCode() {
@@ -379,14 +512,13 @@ final class ModelPod {
     replace(lost);
   }
 
-  private Set<Long> replace(ModelCluster lost) {
+  private void replace(ModelCluster lost) {
     kill(0);
     withdrawCode();
     restored = "";
-    Set<Long> replaced = found().removed;
+    Set<Long> replaced = found(new ModelCluster(site, index)).removed;
     replaced.addAll(lost.removed);
     replaced.add(lost.id);
-    return replaced;
   }
 
   private InstanceState.Builder identity() {
@@ -396,6 +528,7 @@ final class ModelPod {
         .setCluster(cluster == null ? 0 : cluster.id)
         .setMember(member)
         .setNewcomer(site.archive != null && index == 0 && !caughtUp)
+        .setFormerCluster(former == null ? 0 : former.cluster().id)
         .setRestored(restored);
   }
 
@@ -405,6 +538,7 @@ final class ModelPod {
         .setFit(site.now >= fitFrom)
         .setFitMillis(Math.max(0, site.now - fitFrom) * ModelSite.TICK.toMillis())
         .setLeaving(stopsAt != NEVER)
+        .setOverdue(site.now > stopsAt)
         .setZone(zone)
         .setLast(LastEntry.newBuilder().setIndex(index))
         .setIssuedCode(offer.code())

@@ -2,6 +2,7 @@ package io.metastore.raft.autopilot;
 
 import io.metastore.api.AutoCluster;
 import io.metastore.core.message.InstanceState;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,17 @@ final class ModelSite {
   long acknowledged;
   // True if the pods that are cut off have lost the archive too.
   boolean cutsArchive;
+  // What may happen during a call to the archive or the log.
+  boolean hasDelays;
+  boolean losesAnswers;
+  boolean crashesBetweenSteps;
+  // Runs in each tick, also during such a call.
+  Runnable weather = () -> {};
+  // Gets each pod that has just created the epoch of a restored cluster.
+  Consumer<ModelPod> onClaim = pod -> {};
+  // Id of the latest cluster that has taken a write.
+  long writer;
+  private int delays;
   private final long seed;
   private final List<String> events = new ArrayList<>();
   private long ids;
@@ -66,6 +79,10 @@ final class ModelSite {
     return pods.stream().filter(which).toList();
   }
 
+  ModelCluster cluster(long id) {
+    return clusters.stream().filter(cluster -> cluster.id == id).findFirst().orElseThrow();
+  }
+
   List<ModelCluster> led() {
     return clusters.stream().filter(cluster -> cluster.leader != null).toList();
   }
@@ -76,19 +93,36 @@ final class ModelSite {
 
   /** Lets time pass. Returns false if the condition is still not met then. */
   boolean await(int seconds, BooleanSupplier condition) {
-    for (int left = seconds * SECOND; left > 0 && !condition.getAsBoolean(); left--) {
+    long end = now + (long) seconds * SECOND;
+    while (now < end && !condition.getAsBoolean()) {
       now++;
       stale.values().removeIf(until -> until < now);
       Collections.shuffle(pods, random);
+      weather.run();
       List.copyOf(pods).forEach(ModelPod::tick);
       clusters.forEach(ModelCluster::tick);
-      require(led().size() <= 1, "two clusters take writes");
+      require(archive != null || led().size() <= 1, "two clusters take writes");
     }
     return condition.getAsBoolean();
   }
 
   void pass(int seconds) {
     await(seconds, () -> false);
+  }
+
+  /** Now and then, lets all others go on while the caller waits. */
+  void delay() {
+    if (hasDelays && delays < 3 && random.nextInt(6) == 0) {
+      delays++;
+      pass(1 + random.nextInt(any(List.of(1, 1, 4))));
+      delays--;
+    }
+  }
+
+  void mayLoseAnswer() throws IOException {
+    if (losesAnswers && random.nextInt(8) == 0) {
+      throw new IOException("the answer is lost");
+    }
   }
 
   Survey survey(ModelPod asker, InstanceState question) {
@@ -112,7 +146,7 @@ final class ModelSite {
 
   void require(boolean rule, String violation) {
     if (!rule) {
-      List<String> last = events.subList(Math.max(0, events.size() - 40), events.size());
+      List<String> last = events.subList(Math.max(0, events.size() - 60), events.size());
       throw new AssertionError(
           "violated: %s, in schedule %d%n%s%n%s"
               .formatted(violation, seed, String.join("\n", last), pods));

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  *   <li>With kept disks and {@code min-voters}, the cluster is as safe and as available as a fixed
  *       list. It also gets through rollouts.
  *   <li>After {@link OrderlyStops} alone, new instances serve the data without a person.
- *   <li>No takeover loses a write or makes a second cluster, also during {@link Outages}.
+ *   <li>With the automatic restore, the rules of {@link Generations} hold.
  * </ul>
  *
  * <p>The model assumes that:
@@ -33,7 +33,8 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>Raft works as in {@link ModelCluster}, and disks as in {@link ModelPod}. The explorer and
  *       {@code InstanceDataIT} test the real ones.
- *   <li>Only outages have partitions, a survey takes no time, and a killed pod refuses connections.
+ *   <li>Only generations have partitions, a survey takes no time, and a killed pod refuses
+ *       connections.
  *   <li>DNS may list a deleted pod for 30 s. It may lack a new pod for 5 s, but no restored one. It
  *       lists a stopped pod, except in the second outage of a forgotten code.
  *   <li>The team orders a recovery only when most voters are deleted. It may set a code that comes

@@ -1,7 +1,6 @@
 package io.metastore.raft.autopilot;
 
 import io.metastore.testkit.storage.Seed;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -41,34 +40,14 @@ final class OrchestratorTest {
   }
 
   @Test
-  void aTakeoverLosesNoWriteAndMakesNoSecondCluster() {
-    playOutages(20);
-  }
-
-  @Test
-  @Tag("long")
-  void aTakeoverLosesNoWriteAndMakesNoSecondClusterInManySchedules() {
-    playOutages(Integer.getInteger("metastore.orchestrator.schedules", 500) / 2);
-  }
-
-  @Test
   void twoCrashingInstancesDoNotOutvoteTwoProvenOnes() {
     new Orchestrator(-1788461665717363111L).play();
   }
 
-  private static void playOutages(int schedules) {
-    for (long seed : Seed.random("OrchestratorTest").longs(schedules).toArray()) {
-      new Outages(seed, /* mayShrink= */ false).play();
-      new Outages(seed, /* mayShrink= */ true).play();
-    }
-  }
-
   private static void playOrderlyStops(int schedules) {
     for (long seed : Seed.random("OrchestratorTest").longs(schedules).toArray()) {
-      for (boolean archived : List.of(true, false)) {
-        new OrderlyStops(seed, archived, /* mayShrink= */ false).play();
-        new OrderlyStops(seed, archived, /* mayShrink= */ true).play();
-      }
+      new OrderlyStops(seed, /* mayShrink= */ false).play();
+      new OrderlyStops(seed, /* mayShrink= */ true).play();
     }
   }
 

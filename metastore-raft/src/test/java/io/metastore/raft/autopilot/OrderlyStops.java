@@ -5,38 +5,29 @@ import java.util.Random;
 
 /**
  * Deletes pods with their disks, and starts new ones, in the model of the {@link Orchestrator}.
- * Each pod stops in order, at any moment: also in the middle of a join, a promotion or a restore.
- * Nobody helps. The rule:
+ * Each pod stops in order, at any moment: also in the middle of a join, or a promotion. Nobody
+ * helps. The rule:
  *
  * <p><b>After orderly stops alone, in any order and with any overlap, new instances serve the data.
  * No acknowledged write is lost, and no second cluster forms.</b>
  *
- * <p>With an archive, the only exception is a takeover whose member stops before its cluster has
- * written the archive. Nothing shows that this cluster has ended. Without one, the data need a pod
- * that was ready and stays. And {@code min-voters} then lets the cluster wait for the disks of its
- * voters, because nothing shows that these do not run elsewhere.
- *
- * <p>The first pods may be of release 0.7.0, which leaves no {@link StopNote}. All of these stop,
- * and the cluster may then wait.
+ * <p>There is no archive, so the data need a pod that was ready and stays. And {@code min-voters}
+ * lets the cluster wait for the disks of its voters, because nothing shows that these do not run
+ * elsewhere. {@link Generations} has the archive.
  */
 final class OrderlyStops {
   private final ModelSite site;
   private final Random random;
 
-  OrderlyStops(long seed, boolean archived, boolean mayShrink) {
+  OrderlyStops(long seed, boolean mayShrink) {
     site = new ModelSite(seed, mayShrink);
     random = site.random;
     site.losesNothing = true;
-    if (archived) {
-      site.archive = new ModelArchive(site, site.any(List.of(2, 60)));
-    }
   }
 
   void play() {
     int size = site.settings.voters() + random.nextInt(2);
     add(size);
-    boolean upgrades = random.nextBoolean();
-    site.pods.forEach(pod -> pod.takesOver = !upgrades || random.nextInt(4) == 0);
     site.require(site.await(400, site::allAreReady), "no cluster forms");
     site.pass(random.nextInt(60));
     for (int round = 0; round < 3; round++) {
@@ -50,19 +41,13 @@ final class OrderlyStops {
         }
         site.pass(random.nextInt(site.any(List.of(1, 5, 25, 120))));
       }
-      stop(site.pods(pod -> !pod.takesOver), kept);
       add(Math.max(0, size - site.pods(pod -> !pod.stops()).size()));
       site.await(60, () -> site.pods(ModelPod::stops).isEmpty());
       if (!site.await(900, site::allAreReady)) {
-        site.require(
-            (upgrades && round == 0) || mayWait(), "orderly stops have stranded the cluster");
+        site.require(site.votersMin > 1, "orderly stops have stranded the cluster");
         return;
       }
     }
-  }
-
-  private boolean mayWait() {
-    return site.archive == null ? site.votersMin > 1 : site.archive.awaitsSuccessor();
   }
 
   private void add(int count) {
@@ -75,7 +60,7 @@ final class OrderlyStops {
 
   private void stop(List<ModelPod> pods, ModelPod kept) {
     for (ModelPod pod : pods) {
-      if (!pod.stops() && (site.archive != null || !pod.equals(kept))) {
+      if (!pod.stops() && !pod.equals(kept)) {
         site.log("stops: " + pod);
         pod.stop(pod::delete);
       }

@@ -6,9 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import io.metastore.api.AutoCluster;
 import io.metastore.raft.Nodes;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +23,8 @@ final class QuorumRecoveryTest {
 
   /** Starts the issuer, and returns its code after a minute without a leader. */
   private String run(String... missing) throws IOException {
-    QuorumRecovery files = new QuorumRecovery(Nodes.options(temp, "memory"), SETTINGS);
+    QuorumRecovery files =
+        new QuorumRecovery(Nodes.options(temp, "memory"), SETTINGS, new StateFile(temp));
     RecoveryOffer offer = new RecoveryOffer(SETTINGS.replaceAfter(), codes::incrementAndGet);
     files.resume(offer);
     offer.extend(Duration.ofMinutes(1), new Survey(Map.of(), Map.of(), List.of(missing)));
@@ -40,7 +39,7 @@ final class QuorumRecoveryTest {
     assertNotEquals(run("stopped:1"), run());
 
     String old = run();
-    Files.setLastModifiedTime(temp.resolve("recovery-code"), FileTime.fromMillis(0));
+    new StateFile(temp).update(state -> state.setCodeMillis(0));
     assertNotEquals(old, run());
   }
 }

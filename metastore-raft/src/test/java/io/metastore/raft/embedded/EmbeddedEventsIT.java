@@ -36,7 +36,7 @@ class EmbeddedEventsIT {
     return EmbeddedNode.start(
         options,
         Duration.ZERO,
-        () ->
+        step ->
             new EmbeddedNode.Run(Node.start(options), NodeMonitor.NONE, NodeProvider.NO_FRONT_END));
   }
 

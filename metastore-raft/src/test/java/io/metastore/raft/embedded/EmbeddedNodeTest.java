@@ -10,6 +10,7 @@ import io.metastore.core.message.PutRequest;
 import io.metastore.raft.HookedProvider;
 import io.metastore.raft.Node;
 import io.metastore.raft.Nodes;
+import io.metastore.raft.Supervisor;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
@@ -47,7 +48,7 @@ class EmbeddedNodeTest {
 
   private void assertEndsWithTheFault(NodeOptions checked, NodeOptions started) throws Exception {
     EmbeddedNode.Start start =
-        () -> {
+        step -> {
           starts.incrementAndGet();
           return new EmbeddedNode.Run(
               Node.start(started), NodeMonitor.NONE, NodeProvider.NO_FRONT_END);
@@ -72,7 +73,7 @@ class EmbeddedNodeTest {
   void aLastingFaultEndsTheStoreAfterTheLastAttempt() throws Exception {
     NodeOptions options = options("data");
     assertEndsWithTheFault(options, options);
-    assertEquals(1 + EmbeddedNode.ATTEMPTS_MAX, starts.get());
+    assertEquals(1 + Supervisor.ATTEMPTS_MAX, starts.get());
   }
 
   @Test

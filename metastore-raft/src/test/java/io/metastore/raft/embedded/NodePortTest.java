@@ -28,7 +28,7 @@ final class NodePortTest {
         Nodes.options(
             folder, new HookedProvider("memory", commit -> {}, () -> {}), FreePorts.next());
     EmbeddedNode.Start start =
-        () ->
+        step ->
             new EmbeddedNode.Run(Node.start(options), NodeMonitor.NONE, NodeProvider.NO_FRONT_END);
     Set<String> missing = new TreeSet<>();
     try (EmbeddedNode embedded = EmbeddedNode.start(options, Duration.ZERO, start)) {

@@ -95,7 +95,9 @@ public final class LogCommand {
       new LogCommand(
           Kind.CLUSTER,
           p -> 0,
-          (p, writer, ledger, index, ranges) -> MemberCommands.apply(writer, p.getMember()));
+          (p, writer, ledger, index, ranges) -> MemberCommands.apply(writer, p.getMember(), index));
+
+  private static final LogCommand SEAL = new LogCommand(Kind.RECOVERY, p -> 0, MEMBER.effect);
 
   private static final LogCommand DOWNGRADE =
       new LogCommand(
@@ -105,7 +107,7 @@ public final class LogCommand {
 
   private static final LogCommand MIRROR =
       new LogCommand(
-          Kind.CLUSTER,
+          Kind.MIRRORED,
           p -> Costs.of(p.getMirror()),
           (p, writer, ledger, index, ranges) ->
               MirrorCommands.apply(writer, ledger, p.getMirror()));
@@ -152,7 +154,7 @@ public final class LogCommand {
       case LEASE_REVOKE -> LEASE_REVOKE;
       case LEASE_CHECKPOINT -> LEASE_CHECKPOINT;
       case ALARM -> ALARM;
-      case MEMBER -> MEMBER;
+      case MEMBER -> proposal.getMember().hasSeal() ? SEAL : MEMBER;
       case DOWNGRADE -> DOWNGRADE;
       case MIRROR -> MIRROR;
       case AUTH -> proposal.getAuth().hasIssueToken() ? LOGIN : AUTH;

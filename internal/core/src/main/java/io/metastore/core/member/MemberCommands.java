@@ -25,9 +25,11 @@ public final class MemberCommands {
   /**
    * Applies a change of the members.
    *
+   * @param index log index of the command
    * @throws MetastoreException if the change is not possible with the present members
    */
-  public static MemberListResponse.Builder apply(MvccWriter writer, MemberCommand command) {
+  public static MemberListResponse.Builder apply(
+      MvccWriter writer, MemberCommand command, long index) {
     OverlayView view = writer.view();
     switch (command.getChangeCase()) {
       case BOOTSTRAP -> {
@@ -89,6 +91,7 @@ public final class MemberCommands {
         requireMember(view, command.getKeyHolder().getMember());
         PeerKeyTable.put(view, command.getKeyHolder());
       }
+      case SEAL -> StoredSeal.change(writer, command.getSeal(), index);
       case CHANGE_NOT_SET ->
           throw new IllegalStateException(
               "a change of the members that this release does not know");

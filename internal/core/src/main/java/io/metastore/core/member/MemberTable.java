@@ -23,6 +23,7 @@ import java.util.Optional;
  *   03      → a version    see {@link StoredVersion}
  *   04      → a record     see {@link PeerKeyTable}
  *   05 id   → a holder     the same
+ *   06      → a record     see {@link StoredSeal}
  * </pre>
  */
 public final class MemberTable {

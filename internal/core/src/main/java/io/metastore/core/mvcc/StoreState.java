@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
  * @param keys number of live keys
  * @param alarms restrictions that every command needs to know. Bit {@code n} is set if a member has
  *     raised the alarm of type {@code n}, as a copy of what ALARM contains; the two highest bits
- *     are {@link #MIRROR} and {@link #PARTIAL}
+ *     are {@link #MIRROR} and {@link #PARTIAL}, and the lowest is {@link #SEALED}
  */
 public record StoreState(
     long appliedIndex,
@@ -25,6 +25,9 @@ public record StoreState(
     int alarms) {
   /** Value before the first compaction. As in etcd, the first compaction may be at 0. */
   public static final long NEVER_COMPACTED = -1;
+
+  /** In {@link #alarms}: the cluster takes no writes, because another one may replace it. */
+  public static final int SEALED = 1;
 
   /** In {@link #alarms}: the store mirrors another cluster and takes no other changes. */
   public static final int MIRROR = 1 << 30;
@@ -50,6 +53,11 @@ public record StoreState(
   /** Returns true if the store is a mirror that cannot be read, because a part is missing. */
   public boolean isPartial() {
     return (alarms & PARTIAL) != 0;
+  }
+
+  /** Returns true if the cluster takes no writes, because another one may replace it. */
+  public boolean isSealed() {
+    return (alarms & SEALED) != 0;
   }
 
   /** Returns the stored form. */

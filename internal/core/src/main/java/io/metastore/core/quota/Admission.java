@@ -6,18 +6,20 @@ import io.metastore.core.message.AlarmType;
 import io.metastore.core.mvcc.StoreState;
 
 /**
- * Rules for raised alarms and for mirrors. NOSPACE forbids commands that need space; CORRUPT
+ * Rules for raised alarms, mirrors and seals. NOSPACE forbids commands that need space; CORRUPT
  * forbids everything except commands on alarms and logins. A mirror takes changes from its source
- * only.
+ * only. A sealed cluster takes none.
  */
 public final class Admission {
   /** Kind of a command, which decides the restrictions that refuse it. */
   public enum Kind {
-    /** Change of keys, leases or users. CORRUPT refuses it, and so does a mirror. */
+    /** Change of keys, leases or users. CORRUPT refuses it, and so do a mirror and a seal. */
     CONTENTS,
-    /** Command for the cluster itself, or from a mirror's source. CORRUPT refuses it. */
+    /** Command from a mirror's source. CORRUPT refuses it, and so does a seal. */
+    MIRRORED,
+    /** Command for the cluster itself. CORRUPT refuses it. */
     CLUSTER,
-    /** Command that an administrator needs in order to disarm an alarm. Nothing refuses it. */
+    /** Command that is needed in order to disarm an alarm, or to stop. Nothing refuses it. */
     RECOVERY
   }
 
@@ -36,6 +38,9 @@ public final class Admission {
     }
     if (Alarms.isRaised(alarms, AlarmType.CORRUPT)) {
       throw MetastoreException.of(ErrorCode.CORRUPT);
+    }
+    if ((alarms & StoreState.SEALED) != 0 && kind != Kind.CLUSTER) {
+      throw MetastoreException.of(ErrorCode.NO_LEADER);
     }
     if ((alarms & StoreState.MIRROR) != 0 && kind == Kind.CONTENTS) {
       throw MetastoreException.of(ErrorCode.MIRROR);

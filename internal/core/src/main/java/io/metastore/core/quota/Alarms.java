@@ -108,7 +108,7 @@ public final class Alarms {
       // As in etcd, an unknown action returns no alarms and no error.
       case UNRECOGNIZED -> {}
     }
-    int other = writer.alarms() & (StoreState.MIRROR | StoreState.PARTIAL);
+    int other = writer.alarms() & (StoreState.MIRROR | StoreState.PARTIAL | StoreState.SEALED);
     writer.alarms(other | mask(writer.view()));
     return response;
   }

@@ -48,10 +48,13 @@ public enum ClusterVersion {
   /** A backup may consist of the files of the engine's checkpoint. */
   V6(6, "0.5.0", 4, List.of()),
 
-  /** RocksDB may keep large values in blob files, and instances note their stops in the archive. */
+  /** RocksDB may keep large values in blob files. */
   V7(7, "0.8.0", 4, List.of()),
 
-  /** Members prove a key of their cluster to each other. Revisions may have gaps. */
+  /**
+   * Members prove a key of their cluster to each other. Revisions may have gaps. A stop may seal
+   * the cluster.
+   */
   V8(
       8,
       "0.9.0",
@@ -65,7 +68,14 @@ public enum ClusterVersion {
           "metastorepb.PeerKeyRecord.required",
           "metastorepb.KeyHolder.member",
           "metastorepb.KeyHolder.fingerprint",
-          "metastorepb.KeyHolder.guards_clients"));
+          "metastorepb.KeyHolder.guards_clients",
+          "metastorepb.MemberCommand.seal",
+          "metastorepb.SealChange.expected",
+          "metastorepb.SealChange.next",
+          "metastorepb.Seal.sealed",
+          "metastorepb.Seal.index",
+          "metastorepb.Seal.epoch",
+          "metastorepb.Seal.archive"));
 
   /** The oldest version that this release supports. Stored data may have any version. */
   public static final ClusterVersion OLDEST = V2;

@@ -178,6 +178,20 @@ record MemberFindings(
       String remedy = "Check its log for failed snapshots, and --snapshot-schedule.";
       add(PRECAUTION, "old snapshot", cause, remedy);
     }
+    if (report.getSealed()) {
+      String cause = "The cluster is sealed, and refuses writes, because most voters have stopped";
+      String remedy = "Start the voters or new instances, and let them reach the archive.";
+      add(CRITICAL, "sealed", cause, remedy);
+    }
+    if (!report.getRestoreObstacle().isEmpty()) {
+      String cause =
+          "New instances would not take this cluster over: " + report.getRestoreObstacle();
+      add(
+          WARNING,
+          "no automatic restore",
+          cause,
+          "Keep the disks of the voters, and check --archive-dir.");
+    }
     if (!report.getUnchosenSeries().isEmpty()) {
       add(
           WARNING,

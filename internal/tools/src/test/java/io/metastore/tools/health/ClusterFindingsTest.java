@@ -74,6 +74,17 @@ final class ClusterFindingsTest {
   }
 
   @Test
+  void aSealAndAnObstacleToTheRestoreAreReported() {
+    Entry.Builder leader = member(1, 1, 4, 90);
+    leader.getReportBuilder().setSealed(true).setRestoreObstacle("no mount");
+    assertEquals(
+        List.of(
+            "The cluster is sealed, and refuses writes, because most voters have stopped",
+            "New instances would not take this cluster over: no mount"),
+        summaries(cluster(leader)));
+  }
+
+  @Test
   void aSideBranchIsNoFailureToWrite() {
     Entry.Builder side = member(1, 1, 4, 90);
     side.getReportBuilder().setUnchosenSeries("series").getArchiveBuilder().setFailures(1);

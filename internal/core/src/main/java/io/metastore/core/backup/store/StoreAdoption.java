@@ -49,7 +49,9 @@ public final class StoreAdoption {
         }
         StoreState state =
             StoreWriter.state(
-                header, old.state().keys(), old.state().alarms() & ~StoreState.MIRROR);
+                header,
+                old.state().keys(),
+                old.state().alarms() & ~(StoreState.MIRROR | StoreState.SEALED));
         store.finish(state);
         return state;
       }

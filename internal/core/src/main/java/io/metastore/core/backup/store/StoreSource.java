@@ -9,6 +9,7 @@ import io.metastore.core.auth.AuthState;
 import io.metastore.core.auth.AuthTable;
 import io.metastore.core.compact.RetainedScan;
 import io.metastore.core.member.MemberTable;
+import io.metastore.core.member.StoredSeal;
 import io.metastore.core.member.StoredVersion;
 import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.AuthSwitch;
@@ -17,6 +18,7 @@ import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
 import io.metastore.core.message.Descent;
 import io.metastore.core.message.KeyValue;
+import io.metastore.core.message.Seal;
 import io.metastore.core.mirror.MirrorTable;
 import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.LeaseRecord;
@@ -82,9 +84,11 @@ public final class StoreSource implements BackupSource {
    * @param timeMillis a time at which this was the newest view
    */
   public StoreSource forArchive(long timeMillis) {
+    Seal seal = StoredSeal.of(view.view());
+    BackupHeader.Builder fields = header.toBuilder();
     return new StoreSource(
         view,
-        header.toBuilder()
+        (seal.getSerializedSize() == 0 ? fields : fields.setSeal(seal))
             .setTimeMillis(timeMillis)
             .addAllAppliedOrigins(AppliedEntries.list(view.view()))
             .setMirror(MirrorTable.stored(view.view()))

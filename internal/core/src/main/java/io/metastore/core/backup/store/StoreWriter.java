@@ -7,6 +7,7 @@ import io.metastore.backup.BackupSink;
 import io.metastore.core.auth.AuthTable;
 import io.metastore.core.compact.PurgeProgress;
 import io.metastore.core.member.MemberTable;
+import io.metastore.core.member.StoredSeal;
 import io.metastore.core.member.StoredVersion;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.BackupLease;
@@ -64,7 +65,8 @@ public final class StoreWriter implements BackupSink, AutoCloseable {
     history = new HistoryLoader(engine, header.getPurgedRevision());
     OverlayView view = history.view();
     AuthTable.fill(view, header.getAuth(), header.getUsersList(), header.getRolesList());
-    alarms = Alarms.raise(view, header.getAlarmsList());
+    int sealed = header.hasSeal() ? StoredSeal.put(view, header.getSeal()) : 0;
+    alarms = Alarms.raise(view, header.getAlarmsList()) | sealed;
     writeCluster(view, header);
     if (header.getPurgedRevision() != StoreState.NEVER_COMPACTED) {
       view.put(

@@ -1,26 +1,32 @@
 package io.metastore.raft;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.metastore.api.AutoCluster;
 import io.metastore.api.Metastore;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.file.FileTrees;
+import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveSeries;
+import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.location.Location;
-import io.metastore.raft.directory.MemberIds;
+import io.metastore.core.message.PutRequest;
 import io.metastore.raft.directory.SetAside;
+import io.metastore.raft.ratis.file.SealedFile;
 import io.metastore.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -33,17 +39,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The automatic restore, when most voters have stopped for good and other members still run. */
+/** The automatic restore with real members: seals, epochs, and members that outlive most voters. */
 @Tag("faults")
 @Timeout(300)
-final class TakeoverIT {
+final class SealIT {
   private final Path temp;
   private final Path archive;
   private final Instances all;
 
-  TakeoverIT(@TempDir Path temp, @TempDir Path archive) {
+  SealIT(@TempDir Path temp) throws IOException {
     this.temp = temp;
-    this.archive = archive;
+    archive = Files.createDirectory(temp.resolve("archive"));
     all = new Instances(temp);
   }
 
@@ -116,7 +122,7 @@ final class TakeoverIT {
   }
 
   @Test
-  void aDamagedArchiveLeavesTheMembersAsTheyWere() throws Exception {
+  void aDamagedArchiveLetsTheVotersReturn() throws Exception {
     List<String> lagging = leaveLaggingMembers();
     long cluster = all.node(lagging.getFirst()).consensus().clusterId();
     for (ArchiveSeries series : ArchiveSeries.in(Location.of(archive))) {
@@ -135,11 +141,8 @@ final class TakeoverIT {
               .toList();
       try {
         Await.until(
-            "a failed restore",
-            () ->
-                lagging.stream()
-                    .anyMatch(
-                        name -> Files.exists(temp.resolve(name).resolve("recovery-failure"))));
+            "members that count as empty",
+            () -> lagging.stream().noneMatch(name -> Node.hasData(temp.resolve(name))));
       } finally {
         waiting.forEach(start -> start.cancel(true));
       }
@@ -154,7 +157,7 @@ final class TakeoverIT {
   void crashedVotersAreAwaitedAndKeepTheirWrites() throws Exception {
     found(3);
     long cluster = all.node("c").consensus().clusterId();
-    // The notes of these stops must not count later.
+    // The seal of these stops must not count later.
     all.stop(List.of("a", "b"));
     all.start("a", "b");
     all.node("c").ignore(ids(List.of("a", "b")));
@@ -180,100 +183,150 @@ final class TakeoverIT {
     }
   }
 
+  private void assertStartFails(String reason, String... names) {
+    AutoCluster brief = all.settings.withStartTimeout(Duration.ofSeconds(10));
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      List<String> refusals =
+          Stream.of(names)
+              .map(name -> threads.submit(() -> all.open(name, brief)))
+              .toList()
+              .stream()
+              .map(start -> assertThrows(ExecutionException.class, start::get).toString())
+              .toList();
+      assertTrue(refusals.toString().contains(reason), refusals::toString);
+    }
+  }
+
   @Test
-  void allVotersReturnWithoutTheArchiveAndWithdrawTheirNotesLater() throws Exception {
+  void writesDuringTheStopReachTheSuccessorsAndOldDisksCountAsEmpty() throws Exception {
+    found(3);
+    Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      for (String name : all.names()) {
+        RaftNode node = all.node(name);
+        threads.execute(() -> writeUntilRefused(node, name, acknowledged));
+      }
+      Await.until("writes", () -> acknowledged.size() > 20);
+      all.stop(all.names());
+    }
+    all.start("d", "e", "f");
+    put("d", "second");
+    acknowledged.add("second");
+    all.stop(all.names());
+
+    all.start("a", "b", "g");
+
+    assertEquals(acknowledged, Set.copyOf(Nodes.keys(all.node("a"))));
+  }
+
+  private static void writeUntilRefused(RaftNode node, String prefix, Set<String> acknowledged) {
+    for (int i = 0; ; i++) {
+      PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(prefix + i)).build();
+      if (node.store().put(put, Nodes.TIMEOUT).handle((done, failure) -> failure != null).join()) {
+        return;
+      }
+      acknowledged.add(prefix + i);
+    }
+  }
+
+  @Test
+  void sealedVotersWaitAtAnEmptyMountPointAndGoOnWithTheirArchiveOrWithoutTheSetting()
+      throws Exception {
     found(3);
     put("a", "kept");
-    all.stop(List.of("a", "b", "c"));
-    hideNotes();
+    long cluster = all.node("a").consensus().clusterId();
+    all.stop(all.names());
+    Path away = Files.move(archive, temp.resolve("away"));
+    Files.createDirectory(archive);
+    assertStartFails("sealed", "a", "b", "c");
 
+    FileTrees.delete(archive);
+    Files.move(away, archive);
     all.start("a", "b", "c");
+    put("a", "later");
+    all.stop(all.names());
+    all.adjustment = setup -> setup;
+    all.start("a", "b", "c");
+
+    put("a", "without");
+    assertEquals(cluster, all.node("a").consensus().clusterId());
     assertAllHave("kept");
-
-    Path stops = showNotes();
-    Await.until("the end of the notes", () -> stops.toFile().list().length == 0);
-  }
-
-  private void hideNotes() throws IOException {
-    Path away = Files.move(archive.resolve(".stops"), temp.resolve("away"));
-    assertNotEquals(0, away.toFile().list().length);
-    // Nothing below a file can be listed or deleted.
-    Files.createFile(archive.resolve(".stops"));
-  }
-
-  private Path showNotes() throws IOException {
-    return Files.move(
-        temp.resolve("away"), archive.resolve(".stops"), StandardCopyOption.REPLACE_EXISTING);
   }
 
   @Test
-  void notesFromBeforeAnOutageDoNotCountEvenAfterARestartOfTheSurvivor() throws Exception {
+  void anOutageFailsAStopButKeepsNoClusterDown() throws Exception {
     found(3);
-    long cluster = all.node("c").consensus().clusterId();
-    all.stop(List.of("a", "b", "c"));
-    hideNotes();
+    Files.move(archive, temp.resolve("away"));
+    put("a", "kept");
+    Await.until("the report", () -> all.names().stream().anyMatch(this::reportsAnObstacle));
+    assertThrows(ExecutionException.class, () -> all.stop(all.names()));
+
     all.start("a", "b", "c");
-    all.node("c").ignore(ids(List.of("a", "b")));
-    put("a", "late");
-    all.crash(List.of("a", "b", "c"));
-    showNotes();
 
-    try (ExecutorService threads = Executors.newCachedThreadPool()) {
-      Future<Metastore> survivor = threads.submit(() -> all.open("c", all.settings));
-      Await.until("a code", () -> Files.exists(temp.resolve("c/recovery-code")));
-      assertNewInstancesWait();
-      all.start("a", "b");
-      survivor.get();
-    }
+    put("a", "later");
+    assertAllHave("kept");
+  }
 
-    assertEquals(cluster, all.node("c").consensus().clusterId());
-    assertAllHave("late");
+  private boolean reportsAnObstacle(String name) {
+    return !all.node(name).report().make().join().getRestoreObstacle().isEmpty();
   }
 
   @Test
-  void aMemberThatHasSeenAClaimWaitsDuringAnOutageEvenIfAnotherClusterHasALeader()
-      throws Exception {
-    found(4);
-    String claim = MemberIds.hex(all.node("a").consensus().clusterId()) + "-1.takeover";
-    all.stop(List.of("a", "b", "c"));
-    Files.createFile(archive.resolve(".stops").resolve(claim));
-    AutoCluster brief = all.settings.withStartTimeout(Duration.ofSeconds(8));
-    assertThrows(MetastoreException.class, () -> all.open("a", brief));
-    hideNotes();
-
-    try (ExecutorService threads = Executors.newCachedThreadPool();
-        Instances other = new Instances(temp)) {
-      Future<Metastore> unaware = threads.submit(() -> all.open("b", all.settings));
-      try {
-        Await.until("a code", () -> Files.exists(temp.resolve("b/recovery-code")));
-        other.open(
-            "x", AutoCluster.of("test", List.of(brief.addresses().getLast())).withFounders(1));
-
-        var refusal = assertThrows(MetastoreException.class, () -> all.open("a", brief));
-
-        assertTrue(String.valueOf(refusal.getMessage()).contains(claim), refusal::toString);
-      } finally {
-        unaware.cancel(true);
+  void successorsWaitIfTheArchiveEndsBeforeTheSeal() throws Exception {
+    found(3);
+    ArchiveSeries series = awaitSnapshot();
+    Path folder = archive.resolve(series.name());
+    put("a", "kept");
+    all.stop(all.names());
+    try (Stream<Path> files = Files.list(folder)) {
+      for (Path file : files.toList()) {
+        if (file.getFileName().toString().matches("log-.*|manifest-(?!decision).*")) {
+          Files.delete(file);
+        }
       }
     }
+
+    all.settings = all.settings.withFounders(1);
+    assertStartFails("lacks writes from before the last orderly stop", "d");
+    all.start("a", "b", "c");
+
+    assertAllHave("kept");
+  }
+
+  private ArchiveSeries awaitSnapshot() throws IOException {
+    Location target = Location.of(archive);
+    Await.until(
+        "a snapshot",
+        () ->
+            assertDoesNotThrow(() -> ArchiveChoice.in(target)).all().stream()
+                .anyMatch(SeriesSummary::hasSnapshot));
+    return ArchiveSeries.in(target).getLast();
   }
 
   @Test
-  void aSoleReturningVoterTakesOverWhenTheArchiveIsBack() throws Exception {
+  void disksThatARestoreAfterACrashHasReplacedNeverRunAgain() throws Exception {
     found(3);
-    put("a", "kept");
-    all.stop(List.of("a", "b", "c"));
-    hideNotes();
+    awaitSnapshot();
+    all.crash(all.names());
+    all.start("d", "e", "f");
+    all.crash(all.names());
 
-    try (ExecutorService threads = Executors.newCachedThreadPool()) {
-      Future<Metastore> returning = threads.submit(() -> all.open("a", all.settings));
-      Await.until("a code", () -> Files.exists(temp.resolve("a/recovery-code")));
-      showNotes();
-      all.start("d", "e");
-      returning.get();
-    }
+    assertStartFails("a recovery has replaced its cluster", "a", "b");
+    Files.move(archive, temp.resolve("away"));
+    assertStartFails("a recovery has replaced its cluster", "a", "b");
+  }
 
-    assertAllHave("kept");
+  @Test
+  void aStartDeletesTheNoteOfAnEarlierRelease() throws Exception {
+    found(3);
+    all.crash(List.of("a"));
+    Path note =
+        Files.createFile(Files.createDirectory(archive.resolve(".stops")).resolve("1-2.stopped"));
+    SealedFile.writeText(temp.resolve("a/recovery-note"), "1-2.stopped");
+
+    all.start("a");
+
+    Await.until("the end of the note", () -> Files.notExists(note));
   }
 
   private Set<Long> ids(List<String> names) {
@@ -288,7 +341,7 @@ final class TakeoverIT {
     put("c", "kept");
     long cluster = all.node("c").consensus().clusterId();
     all.stop(List.of("a", "b"));
-    Await.until("a code", () -> Files.exists(temp.resolve("c/recovery-code")));
+    all.awaitCode("c");
 
     AutoCluster brief = all.settings.withStartTimeout(Duration.ofSeconds(8));
     assertThrows(MetastoreException.class, () -> all.open("d", brief));

@@ -152,6 +152,7 @@ public abstract class Election {
 
     /** Calls {@link #lead}. After an {@link InterruptedException}, the thread is interrupted. */
     @Override
+    @SuppressWarnings("FunctionalInterfaceMethodChanged") // It only keeps the interrupt.
     default void accept(Leadership leadership) {
       try {
         lead(leadership);

@@ -48,7 +48,7 @@ record Scheduler(Metastore store, TypedKeys<Long> budgets, TypedKeys<String> job
   void work(String name, Consumer<String> task) throws InterruptedException {
     var mine = new LinkedBlockingQueue<String>();
     try (var me = store.registry("/work/workers").register(name, ""); var all = jobs.cache()) {
-      all.addListener((job, worker) -> worker.filter(name::equals).ifPresent(own -> mine.add(job)));
+      all.addListener(job -> job.value().filter(name::equals).ifPresent(own -> mine.add(job.id())));
       while (true) task.andThen(jobs::delete).accept(mine.take());
     }
   }

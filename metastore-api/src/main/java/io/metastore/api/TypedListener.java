@@ -11,8 +11,18 @@ import java.util.Optional;
  */
 @FunctionalInterface
 public interface TypedListener<T> {
-  /** Receives the new value of an id; empty after a deletion. */
-  void changed(String id, Optional<T> value);
+  /**
+   * Change of one value.
+   *
+   * @param id the value's id
+   * @param value the new value; empty after a deletion
+   * @param revision the revision of the change
+   * @param <T> type of the values
+   */
+  record Change<T>(String id, Optional<T> value, long revision) {}
+
+  /** Receives a change. */
+  void changed(Change<T> change);
 
   /**
    * Learns that the new value of an id cannot be decoded. By default the failure is thrown, and so

@@ -151,7 +151,7 @@ record CodedKeys<T>(RecipeHost store, String prefix, Codec<T> codec) implements 
       listener.undecodable(id, e);
       return;
     }
-    listener.changed(id, value);
+    listener.changed(new TypedListener.Change<>(id, value, event.revision()));
   }
 
   @Override

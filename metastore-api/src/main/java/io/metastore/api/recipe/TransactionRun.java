@@ -142,12 +142,12 @@ final class TransactionRun {
   KnownKeys afterCommit(long revision) {
     KnownKeys before = reads.seen();
     Map<Bytes, Optional<KeyValue>> after = new HashMap<>(before.entries());
-    writes.forEach(
-        (key, put) -> after.replace(key, put.map(one -> stored(one, before.entry(key), revision))));
+    writes.forEach((key, put) -> after.replace(key, put.map(one -> stored(one, before, revision))));
     return new KnownKeys(revision, after);
   }
 
-  private static KeyValue stored(Put put, Optional<KeyValue> old, long revision) {
+  private static KeyValue stored(Put put, KnownKeys before, long revision) {
+    Optional<KeyValue> old = before.entry(put.key());
     return new KeyValue(
         put.key(),
         put.value().orElseThrow(),

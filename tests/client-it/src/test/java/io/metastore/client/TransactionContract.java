@@ -265,8 +265,8 @@ abstract class TransactionContract extends LimitsContract {
     TypedListener<Long> recording =
         new TypedListener<>() {
           @Override
-          public void changed(String id, Optional<Long> value) {
-            watched.add(id + "=" + value.orElse(0L));
+          public void changed(Change<Long> change) {
+            watched.add(change.id() + "=" + change.value().orElse(0L));
           }
 
           @Override
@@ -276,7 +276,7 @@ abstract class TransactionContract extends LimitsContract {
         };
     try (ListeningWatch watch = numbers.watch(recording);
         TypedCache<Long> cache = numbers.cache()) {
-      cache.addListener((id, value) -> cached.add(id + "=" + value.orElse(0L)));
+      cache.addListener(change -> cached.add(change.id() + "=" + change.value().orElse(0L)));
       Txn both = Txn.when().then(Put.of(below + "bad", "x"), Put.of(below + "good", "1"));
       assertTrue(cache.awaitRevision(store.txn(both).revision(), LONG));
       for (Executable read :

@@ -91,7 +91,9 @@ public final class Generations {
       refill();
       site.pass(random.nextInt(site.any(List.of(30, 200))));
       calmDown();
-      boolean serves = site.await(400, () -> refill() && site.allAreReady());
+      // A founder that ends keeps the others waiting until their start-timeout.
+      int patience = has(Trouble.FAILING_UPLOADS) ? 400 : 1500;
+      boolean serves = site.await(patience, () -> refill() && site.allAreReady());
       site.require(
           serves || has(Trouble.FAILING_UPLOADS), "orderly stops have stranded the cluster");
       if (!serves) {

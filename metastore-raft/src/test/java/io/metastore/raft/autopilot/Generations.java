@@ -151,7 +151,7 @@ public final class Generations {
   private boolean refill() {
     int missing = size - site.pods(pod -> !pod.stops()).size();
     if (missing > 0 && random.nextInt(3) == 0) {
-      bringBack(0.6);
+      bringBack(site.any(List.of(0.6, 1.0)));
     } else {
       add(missing);
     }
@@ -185,7 +185,9 @@ public final class Generations {
   }
 
   private void bringBack(double share) {
-    for (ModelPod pod : List.copyOf(parked)) {
+    // Often only the oldest disks return, as when pods land on the nodes of the first ones.
+    int count = random.nextBoolean() ? parked.size() : Math.min(size, parked.size());
+    for (ModelPod pod : List.copyOf(parked.subList(0, count))) {
       if (random.nextDouble() < share && site.pods.size() < 10) {
         site.log("returns: " + pod);
         parked.remove(pod);

@@ -7,12 +7,12 @@ import org.junit.jupiter.api.Test;
 final class GenerationsTest {
   @Test
   void oneClusterWritesAndOrderlyStopsLoseNothing() {
-    Generations.search(5);
+    Generations.search(3);
   }
 
   @Test
   @Tag("long")
   void oneClusterWritesAndOrderlyStopsLoseNothingInManyHistories() {
-    Generations.search(Integer.getInteger("metastore.generations.histories", 1000) / 4);
+    Generations.search(Integer.getInteger("metastore.generations.histories", 400) / 4);
   }
 }

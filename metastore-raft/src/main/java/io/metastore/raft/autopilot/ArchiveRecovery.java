@@ -98,7 +98,7 @@ final class ArchiveRecovery {
   /** Returns the last epoch for a start without a leader; during an outage, the remembered one. */
   Epoch renew(long cluster) throws IOException, InterruptedException {
     try {
-      remember(new Fence(epochs, cluster).renew());
+      remember(new EpochRules(epochs, cluster).renew());
     } catch (IOException e) {
       if (Thread.interrupted()) {
         throw new InterruptedException();
@@ -211,7 +211,7 @@ final class ArchiveRecovery {
       }
       epochs.requireExclusive();
     }
-    if (!Fence.isWhole(last, found.map(Choice.Chosen::chosen).map(EpochFiles::dataOf))) {
+    if (!EpochRules.isWhole(last, found.map(Choice.Chosen::chosen).map(EpochFiles::dataOf))) {
       throw new IOException(
           "it lacks writes from before the last orderly stop. Start the instances that have them, or restore a backup by hand");
     }
@@ -248,7 +248,7 @@ final class ArchiveRecovery {
   boolean claim(long cluster) throws IOException {
     Source source = Objects.requireNonNull(restored);
     SeriesSummary end = source.choice().chosen();
-    if (!new Fence(epochs, cluster).claim(source.epoch(), EpochFiles.dataOf(end))) {
+    if (!new EpochRules(epochs, cluster).claim(source.epoch(), EpochFiles.dataOf(end))) {
       return false;
     }
     LogLine line = LogLine.warn(LOG).asEvent().addKeyValue("name", options.member().name());

@@ -79,7 +79,7 @@ record Copies(NodeOptions options) {
   boolean mayHaveWholeCopy(Epoch known) throws IOException, StartException {
     for (Path folder : SetAside.folders(directory())) {
       long cluster = DataDirectory.owner(folder).orElseThrow().clusterId();
-      if (!isOfNewcomer(folder) && !Fence.isExpendable(known, cluster)) {
+      if (!isOfNewcomer(folder) && !EpochRules.isExpendable(known, cluster)) {
         return true;
       }
     }

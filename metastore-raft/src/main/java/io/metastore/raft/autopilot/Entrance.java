@@ -130,7 +130,7 @@ public final class Entrance {
     if (Survey.hasData(self)) {
       Survey found = survey(founding);
       Epoch last = lastEpoch(own.clusterId(), found);
-      if (Fence.isReplaced(last, own.clusterId())) {
+      if (EpochRules.isReplaced(last, own.clusterId())) {
         founding.supersede();
       }
       StartPolicy policy = founding.conclude(found, Duration.ZERO);
@@ -158,7 +158,7 @@ public final class Entrance {
     Epoch known = file.read().getEpoch();
     boolean led =
         found.any(one -> one.getHasLeader() && (one.getCluster() == cluster || one.getRemoved()));
-    return archive == null || (led && !Fence.isReplaced(known, cluster))
+    return archive == null || (led && !EpochRules.isReplaced(known, cluster))
         ? known
         : archive.renew(cluster);
   }
@@ -167,7 +167,8 @@ public final class Entrance {
   private Optional<DataDirectory.Identity> resume(
       NextStep step, DataDirectory.Identity own, Founding founding)
       throws IOException, StartException, InterruptedException {
-    if (step == NextStep.YIELD && Fence.isExpendable(file.read().getEpoch(), own.clusterId())) {
+    if (step == NextStep.YIELD
+        && EpochRules.isExpendable(file.read().getEpoch(), own.clusterId())) {
       recovery.setAside(own);
       return Optional.empty();
     }

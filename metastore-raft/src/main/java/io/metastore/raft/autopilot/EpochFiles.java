@@ -21,7 +21,7 @@ import java.util.concurrent.Callable;
  * The epochs in an archive, one file for each. None is ever deleted, because a slow writer could
  * then create it again. No call waits long for a silent archive. Thread-safe.
  */
-final class EpochFiles implements Fence.Archive {
+final class EpochFiles implements EpochRules.Archive {
   /** Includes the time in which a small pod loads the client of a bucket. */
   static final Duration CALL_MAX = Duration.ofSeconds(15);
 
@@ -86,15 +86,15 @@ final class EpochFiles implements Fence.Archive {
   }
 
   @Override
-  public Optional<Fence.Data> newest() throws IOException {
+  public Optional<EpochRules.Data> newest() throws IOException {
     ArchiveChoice choice = TimedCall.run(archive, READING_MAX, () -> ArchiveChoice.in(archive));
     return choice.find(RestorePoint.NEWEST).series().map(EpochFiles::dataOf);
   }
 
-  static Fence.Data dataOf(SeriesSummary chosen) {
+  static EpochRules.Data dataOf(SeriesSummary chosen) {
     LogPosition end = chosen.coverage().orElseThrow().to();
     var ancestors = chosen.origin().getDescent().getAncestorsList();
-    return new Fence.Data(
+    return new EpochRules.Data(
         chosen.series().clusterId(),
         end.getIndex(),
         end.getTimeMillis(),

@@ -191,11 +191,11 @@ final class Lookout {
       try {
         Epoch last = archive.epochs().last();
         archive.remember(last);
-        if (Fence.isReplaced(last, self.getCluster())) {
+        if (EpochRules.isReplaced(last, self.getCluster())) {
           return restart(
               NextStep.START, "starts again, because a recovery has replaced its cluster");
         }
-        if (Fence.isExpendable(last, self.getCluster())
+        if (EpochRules.isExpendable(last, self.getCluster())
             && new StartPolicy(self, false, Duration.ZERO, settings, found).mayYield()) {
           archive.requireRestorable();
           return restart(NextStep.YIELD, "starts again to recover the cluster from the archive");

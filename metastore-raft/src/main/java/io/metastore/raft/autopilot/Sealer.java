@@ -24,13 +24,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Task by which the leader takes the steps of the {@link Fence}. While a majority stays, it keeps
- * the cluster open. Before a stop ends the majority, it seals the cluster, and holds the stopping
- * members until a restore would have every write.
+ * Task by which the leader takes the steps of the {@link EpochRules}. While a majority stays, it
+ * keeps the cluster open. Before a stop ends the majority, it seals the cluster, and holds the
+ * stopping members until a restore would have every write.
  *
  * <p>Thread-safe; one task calls {@link #look}.
  */
-final class Sealer implements Fence.Leader {
+final class Sealer implements EpochRules.Leader {
   private static final Logger LOG = LoggerFactory.getLogger(Sealer.class);
 
   private static final Duration PAUSE_MIN = Duration.ofMillis(100);
@@ -49,7 +49,7 @@ final class Sealer implements Fence.Leader {
   private final PilotedMember own;
   private final ArchiveRecovery archive;
   private final Archiver archiver;
-  private final Fence fence;
+  private final EpochRules rules;
   private final Set<Long> told = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Release release;
   private volatile String obstacle = "";
@@ -65,7 +65,7 @@ final class Sealer implements Fence.Leader {
     this.own = own;
     this.archive = archive;
     this.archiver = archiver;
-    fence = new Fence(archive.epochs(), cluster);
+    rules = new EpochRules(archive.epochs(), cluster);
   }
 
   /** Returns why the automatic restore would not work, as far as this member knows as a leader. */
@@ -118,13 +118,13 @@ final class Sealer implements Fence.Leader {
   private boolean open() throws InterruptedException {
     try {
       archive.epochs().requireExclusive();
-      Epoch last = fence.open(this);
-      if (Fence.isReplaced(last, fence.cluster())) {
+      Epoch last = rules.open(this);
+      if (EpochRules.isReplaced(last, rules.cluster())) {
         archive.remember(last);
         return false;
       }
       if (last.getTimeMillis() < System.currentTimeMillis() - EPOCH_AGE_MAX.toMillis()) {
-        var unused = fence.renew();
+        var unused = rules.renew();
       }
       obstacle = "";
     } catch (IOException e) {
@@ -148,11 +148,11 @@ final class Sealer implements Fence.Leader {
   private @Nullable String save() throws InterruptedException {
     long waited = System.nanoTime() - calmNanos;
     try {
-      Epoch needs = sealed == null ? fence.seal(this) : sealed;
+      Epoch needs = sealed == null ? rules.seal(this) : sealed;
       sealed = needs;
       archiver.hurry();
       TaskScope.pause(Math.clamp(waited / 4, PAUSE_MIN.toNanos(), PAUSE_MAX.toNanos()));
-      if (Fence.isWhole(needs, archive.epochs().newest())) {
+      if (EpochRules.isWhole(needs, archive.epochs().newest())) {
         log(
             needs.getSealed() ? LogLine.info(LOG) : LogLine.warn(LOG),
             needs.getSealed()

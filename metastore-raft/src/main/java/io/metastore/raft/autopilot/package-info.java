@@ -16,7 +16,7 @@
  *   Lookout           notices a removal, a second cluster or a lost majority
  *   QuorumRecovery    makes a new cluster of a lost one, when RecoveryOffer decides so
  *   ArchiveRecovery   does so from the archive, if no instance has data
- *   Fence             lets one cluster at a time write, by the EpochFiles in the archive
+ *   EpochRules        lets one cluster at a time write, by the EpochFiles in the archive
  *   Sealer            the leader's task: seals the cluster before most voters stop
  *   WayBack           returns an instance to a fixed list of members
  * </pre>

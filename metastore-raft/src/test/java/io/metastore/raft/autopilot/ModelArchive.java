@@ -21,7 +21,7 @@ final class ModelArchive {
   private final ModelSite site;
   private final List<Epoch> epochs = new ArrayList<>();
   // The clusters that can be restored, by their ids, which grow.
-  private final TreeMap<Long, Fence.Data> restorable = new TreeMap<>();
+  private final TreeMap<Long, EpochRules.Data> restorable = new TreeMap<>();
   private long written;
 
   ModelArchive(ModelSite site, int intervalSeconds) {
@@ -37,7 +37,7 @@ final class ModelArchive {
     return all.isEmpty() ? Epoch.getDefaultInstance() : all.getLast();
   }
 
-  Optional<Fence.Data> newest() {
+  Optional<EpochRules.Data> newest() {
     return restorable.isEmpty() ? Optional.empty() : Optional.of(restorable.lastEntry().getValue());
   }
 
@@ -62,16 +62,16 @@ final class ModelArchive {
   void write(ModelCluster led, long index, boolean withSnapshot) {
     written = site.now;
     if (withSnapshot || restorable.containsKey(led.id)) {
-      restorable.put(led.id, new Fence.Data(led.id, index, site.now, led.ancestors));
+      restorable.put(led.id, new EpochRules.Data(led.id, index, site.now, led.ancestors));
     }
   }
 
   /** Returns the archive as one process of a pod sees it. Each call may be slow, or fail. */
-  Fence.Archive seenBy(ModelPod pod) {
+  EpochRules.Archive seenBy(ModelPod pod) {
     return new View(pod, pod.life);
   }
 
-  private final class View implements Fence.Archive {
+  private final class View implements EpochRules.Archive {
     private final ModelPod pod;
     private final int life;
 
@@ -116,9 +116,9 @@ final class ModelArchive {
     }
 
     @Override
-    public Optional<Fence.Data> newest() throws IOException {
+    public Optional<EpochRules.Data> newest() throws IOException {
       var unused = files();
-      Optional<Fence.Data> found =
+      Optional<EpochRules.Data> found =
           site.now >= pod.mountedFrom ? ModelArchive.this.newest() : Optional.empty();
       pod.betweenSteps(life);
       return found;

@@ -9,9 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The work of a {@link ModelPod} on the archive in one term. It uploads the log, and takes the
- * steps of the real {@link Fence} when a {@link Sealer} would. It may be deposed during a step.
+ * steps of the real {@link EpochRules} when a {@link Sealer} would. It may be deposed during a
+ * step.
  */
-final class ModelLeader implements Fence.Leader {
+final class ModelLeader implements EpochRules.Leader {
   List<Long> released = List.of();
   private final ModelSite site;
   private final ModelArchive archive;
@@ -19,7 +20,7 @@ final class ModelLeader implements Fence.Leader {
   private final ModelPod pod;
   private final int life;
   private final long term;
-  private final Fence fence;
+  private final EpochRules rules;
   // Its store, which a deposed leader may not update.
   private Seal seal;
   private long index;
@@ -44,7 +45,7 @@ final class ModelLeader implements Fence.Leader {
     seal = cluster.seal;
     calm = site.now;
     worked = site.now;
-    fence = new Fence(archive.seenBy(pod), cluster.id);
+    rules = new EpochRules(archive.seenBy(pod), cluster.id);
     snapshotEnd = site.within(archive.uploadSeconds);
   }
 
@@ -98,8 +99,8 @@ final class ModelLeader implements Fence.Leader {
       }
     } else if (keepsMajority && (site.now >= openDue || seal.getSealed())) {
       openDue = site.now + archive.interval;
-      Epoch last = fence.open(this);
-      if (Fence.isReplaced(last, cluster.id)) {
+      Epoch last = rules.open(this);
+      if (EpochRules.isReplaced(last, cluster.id)) {
         pod.known = last;
         pod.kill(0);
       }
@@ -119,10 +120,10 @@ final class ModelLeader implements Fence.Leader {
   }
 
   private boolean isSaved() throws IOException, InterruptedException {
-    Epoch needs = sealed == null ? fence.seal(this) : sealed;
+    Epoch needs = sealed == null ? rules.seal(this) : sealed;
     sealed = needs;
     worked = archive.takesUploadsOf(pod) ? site.now : worked;
-    return Fence.isWhole(needs, fence.archive().newest());
+    return EpochRules.isWhole(needs, rules.archive().newest());
   }
 
   @Override

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Pod with a disk, whose process follows the real {@link Founding}, {@link StartPolicy}, {@link
- * Fence} and {@link RecoveryOffer}. A process that ends is started again.
+ * EpochRules} and {@link RecoveryOffer}. A process that ends is started again.
  */
 final class ModelPod {
   /** The peer port is closed while the process is down, and while it opens its store. */
@@ -34,7 +34,7 @@ final class ModelPod {
   private record Former(ModelCluster cluster, long member, long index, boolean caughtUp) {}
 
   /** Restore of some data, which become those of the next cluster. */
-  private record Restore(Epoch base, Fence.Data data, ModelCluster next) {}
+  private record Restore(Epoch base, EpochRules.Data data, ModelCluster next) {}
 
   /** Ends the step of a process that has ended. */
   private static final class Ended extends RuntimeException {
@@ -285,16 +285,16 @@ final class ModelPod {
     boolean led =
         site.survey(this, founding.state().build())
             .any(one -> one.getHasLeader() && (one.getCluster() == own.id || one.getRemoved()));
-    if (!led || Fence.isReplaced(known, own.id)) {
+    if (!led || EpochRules.isReplaced(known, own.id)) {
       phase = Phase.OPENING;
-      Optional<Epoch> last = call(() -> new Fence(archive.seenBy(this), own.id).renew());
+      Optional<Epoch> last = call(() -> new EpochRules(archive.seenBy(this), own.id).renew());
       known = last.filter(epoch -> epoch.getNumber() > 0).orElse(known);
-      own.unaware |= own.fenced && own.hasRun && !Fence.isReplaced(known, own.id);
+      own.unaware |= own.fenced && own.hasRun && !EpochRules.isReplaced(known, own.id);
       phase = Phase.ENTERING;
     }
-    if (Fence.isReplaced(known, own.id)) {
+    if (EpochRules.isReplaced(known, own.id)) {
       founding.supersede();
-    } else if (yields && !led && Fence.isExpendable(known, own.id)) {
+    } else if (yields && !led && EpochRules.isExpendable(known, own.id)) {
       former = new Former(own, member, index, caughtUp);
     }
     yields = false;
@@ -326,12 +326,13 @@ final class ModelPod {
   }
 
   /** Returns the last epoch and the newest data; empty if they allow no restore now. */
-  private Optional<Map.Entry<Epoch, Fence.Data>> source(ModelArchive archive) throws IOException {
-    Fence.Archive seen = archive.seenBy(this);
+  private Optional<Map.Entry<Epoch, EpochRules.Data>> source(ModelArchive archive)
+      throws IOException {
+    EpochRules.Archive seen = archive.seenBy(this);
     Epoch last = seen.last();
-    Optional<Fence.Data> newest = seen.newest();
+    Optional<EpochRules.Data> newest = seen.newest();
     return newest
-        .filter(data -> archive.isSilent() && Fence.isWhole(last, newest))
+        .filter(data -> archive.isSilent() && EpochRules.isWhole(last, newest))
         .map(data -> Map.entry(last, data));
   }
 
@@ -395,8 +396,8 @@ final class ModelPod {
   }
 
   private void claim(ModelArchive archive, Restore restore, Survey found) {
-    Fence fence = new Fence(archive.seenBy(this), restore.next().id);
-    Optional<Boolean> won = call(() -> fence.claim(restore.base(), restore.data()));
+    EpochRules rules = new EpochRules(archive.seenBy(this), restore.next().id);
+    Optional<Boolean> won = call(() -> rules.claim(restore.base(), restore.data()));
     if (won.isEmpty()) {
       return;
     } else if (!won.get()) {
@@ -487,10 +488,10 @@ final class ModelPod {
     Epoch last = archive.seenBy(this).last();
     known = last.getNumber() > 0 ? last : known;
     boolean due =
-        Fence.isExpendable(last, self.getCluster())
+        EpochRules.isExpendable(last, self.getCluster())
             && new StartPolicy(self, false, Duration.ZERO, site.settings, found).mayYield()
             && source(archive).isPresent();
-    if (!stops() && (due || Fence.isReplaced(last, self.getCluster()))) {
+    if (!stops() && (due || EpochRules.isReplaced(last, self.getCluster()))) {
       kill(0);
       yields = due;
     }

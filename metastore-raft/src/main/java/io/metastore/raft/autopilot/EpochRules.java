@@ -20,7 +20,7 @@ import java.util.Optional;
  *
  * <p>Reads no clock, file or socket itself. A process may end between any two calls that it makes.
  */
-record Fence(Archive archive, long cluster) {
+record EpochRules(Archive archive, long cluster) {
   /** Epochs and data of an archive. */
   interface Archive {
     String address();

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 /** Job scheduler. The value of a job is the name of its worker, or empty while the job waits. */
 record Scheduler(Metastore store, TypedKeys<Long> budgets, TypedKeys<String> jobs) {
   Scheduler(Metastore store) {
-    this(store, store.typed("/budgets/", Codec.DECIMAL), store.typed("/work/jobs/", Codec.TEXT));
+    this(store, store.typed("/budgets/", Codec.DECIMAL), store.typed("/crew/jobs/", Codec.TEXT));
   }
 
   boolean submit(String team, String job, long cost) {
@@ -28,7 +28,7 @@ record Scheduler(Metastore store, TypedKeys<Long> budgets, TypedKeys<String> job
 
   void lead(Election.Leadership term) throws InterruptedException {
     var changes = new Semaphore(0);
-    try (var work = store.cache("/work/")) {
+    try (var work = store.cache("/crew/")) {
       work.addListener(change -> changes.release());
       while (true) {
         changes.acquire(Math.max(1, changes.availablePermits()));
@@ -39,7 +39,7 @@ record Scheduler(Metastore store, TypedKeys<Long> budgets, TypedKeys<String> job
 
   private void assign(Transaction tx, Election.Leadership term) {
     tx.require(term.stillLeading());
-    var live = List.copyOf(tx.list(store.typed("/work/workers/", Codec.TEXT)).keySet());
+    var live = List.copyOf(tx.list(store.typed("/crew/workers/", Codec.TEXT)).keySet());
     var orphans = tx.list(jobs).entrySet().stream().filter(job -> !live.contains(job.getValue()));
     orphans.limit(live.isEmpty() ? 0 : 100).forEach(job ->
         tx.put(jobs, job.getKey(), live.get(Math.floorMod(job.getKey().hashCode(), live.size()))));
@@ -47,7 +47,7 @@ record Scheduler(Metastore store, TypedKeys<Long> budgets, TypedKeys<String> job
 
   void work(String name, Consumer<String> task) throws InterruptedException {
     var mine = new LinkedBlockingQueue<String>();
-    try (var me = store.registry("/work/workers").register(name, ""); var all = jobs.cache()) {
+    try (var me = store.registry("/crew/workers").register(name, ""); var all = jobs.cache()) {
       all.addListener(job -> job.value().filter(name::equals).ifPresent(own -> mine.add(job.id())));
       while (true) task.andThen(jobs::delete).accept(mine.take());
     }

@@ -239,12 +239,8 @@ final class ModelPod {
     return cluster != null && cluster.policy != null && question.test(cluster.policy);
   }
 
+  /** Takes back an automatic restore on which no member has run, and finds a place. */
   private void start() {
-    started = site.now;
-    undo();
-  }
-
-  private void undo() {
     if (provisional != null) {
       provisional = null;
       restored = "";
@@ -266,6 +262,7 @@ final class ModelPod {
   /** Begins anew with what the directory holds now. */
   private void findPlace() {
     phase = Phase.ENTERING;
+    started = site.now;
     orderedCode = site.code;
     InstanceState.Builder self =
         identity().setKnowsCluster(hadData || member != 0 || !restored.isEmpty());
@@ -363,7 +360,7 @@ final class ModelPod {
         found(new ModelCluster(site, index));
       }
       case JOIN -> join(site.cluster(policy.contacts().getFirst().getCluster()));
-      case UNDO -> undo();
+      case UNDO -> start();
       case REFUSE -> kill(10);
       case CLAIM, RESTORE, WAIT -> {
         if (waited.compareTo(site.settings.startTimeout()) > 0) {
@@ -401,7 +398,7 @@ final class ModelPod {
     if (won.isEmpty()) {
       return;
     } else if (!won.get()) {
-      undo();
+      start();
       return;
     }
     site.require(

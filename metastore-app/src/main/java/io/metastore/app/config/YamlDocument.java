@@ -158,13 +158,11 @@ final class YamlDocument {
           "%s: has the control character U+%04X: remove it, or save the file as UTF-8"
               .formatted(file, e.getCodePoint()));
     } catch (MarkedYamlEngineException e) {
-      String line = e.getProblemMark().map(at -> ":" + (at.getLine() + 1)).orElse("");
-      throw new ConfigException(
-          file
-              + line
-              + ": is not YAML: "
-              + e.getProblem()
-              + SafeText.invisibleHint(whole.toString()));
+      int line = e.getProblemMark().map(at -> at.getLine() + 1).orElse(1);
+      String text = whole.toString();
+      boolean tab = text.lines().skip(line - 1L).limit(1).anyMatch(one -> one.matches(" *\t.*"));
+      String hint = tab ? "; indent with spaces, not with tabs" : SafeText.invisibleHint(text);
+      throw new ConfigException(file + ":" + line + ": is not YAML: " + e.getProblem() + hint);
     } catch (YamlEngineException e) {
       throw new ConfigException(file + ": is not YAML: " + e.getMessage());
     }

@@ -261,6 +261,14 @@ final class ServerConfigTest {
   }
 
   @Test
+  void aTabThatSpoilsTheIndentationIsNamed() throws Exception {
+    Path file = Files.writeString(folder.resolve("tabs"), "name: a\r\n\tdata-dir: b\r\n");
+    String refusal = refusal(Map.of(), "config-file=" + file);
+    assertTrue(refusal.startsWith(file + ":2: is not YAML"), refusal);
+    assertTrue(refusal.endsWith("indent with spaces, not with tabs"), refusal);
+  }
+
+  @Test
   void severalMembersArePassedOn() throws Exception {
     ServerConfig config =
         config(Map.of(), "name=a", "initial-cluster=a=http://127.0.0.1:2380,b=http://h:1");

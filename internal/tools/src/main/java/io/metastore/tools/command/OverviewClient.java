@@ -131,7 +131,7 @@ final class OverviewClient implements AutoCloseable {
       }
       reasons.add(
           isUnknownCall(status)
-              ? failure.getKey() + " runs etcd , which does not report its callers"
+              ? failure.getKey() + " runs etcd, which does not report its callers"
               : ClusterFailures.at(failure.getKey(), status));
     }
     return new CommandFailure(ExitCodes.UNAVAILABLE, String.join("; ", reasons));

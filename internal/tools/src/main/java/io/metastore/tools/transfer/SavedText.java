@@ -2,6 +2,7 @@ package io.metastore.tools.transfer;
 
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.CommandFailure;
+import io.metastore.tools.terminal.SafeText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -22,6 +23,7 @@ public final class SavedText extends Reader {
   private long tokenLine = 1;
   private long tokenStart;
   private long charsRead;
+  private String lastPiece = "";
 
   /**
    * Creates the reader of a stream, which stays open.
@@ -45,6 +47,11 @@ public final class SavedText extends Reader {
     return new CommandFailure(ExitCodes.DATA, name + ": " + reason);
   }
 
+  /** Returns the end of a syntax error, which names an invisible character near it, if any. */
+  String invisibleHint() {
+    return SafeText.invisibleHint(lastPiece);
+  }
+
   /** Notes that the parser has finished a token in a line. */
   void tokenRead(long at) {
     tokenLine = at;
@@ -63,7 +70,10 @@ public final class SavedText extends Reader {
     } catch (CharacterCodingException e) {
       throw mistake("is not UTF-8, or is cut off within a character: save the file as UTF-8");
     }
-    charsRead += Math.max(0, count);
+    if (count > 0) {
+      charsRead += count;
+      lastPiece = new String(target, offset, count);
+    }
     if (charsRead - tokenStart > tokenCharsMax) {
       throw mistake(tokenLine, "the text from here on is too long: is a quote not closed?");
     }

@@ -1,6 +1,9 @@
 package io.metastore.tools.transfer;
 
+import io.metastore.tools.terminal.SafeText;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.LoadSettingsBuilder;
 import org.snakeyaml.engine.v2.common.ScalarStyle;
@@ -19,6 +22,10 @@ final class YamlTokens implements FileTokens {
   private static final String TAGS = "tag:yaml.org,2002:";
   private static final Set<String> TEXT_TAGS =
       Set.of(TAGS + "str", TAGS + "int", TAGS + "float", TAGS + "bool", TAGS + "timestamp");
+
+  /** Finds a character that looks like a space, at a place where YAML would pass over a space. */
+  private static final Pattern FALSE_SPACE =
+      Pattern.compile("(^-?|:|(?=.$))[\\p{Z}\\u200B\\uFEFF&&[^ ]]", Pattern.DOTALL);
 
   private final SavedText text;
   private final Parser parser;
@@ -66,7 +73,7 @@ final class YamlTokens implements FileTokens {
       long at = e.getProblemMark().map(mark -> mark.getLine() + 1L).orElse(line);
       long start = e.getContextMark().map(mark -> mark.getLine() + 1L).orElse(at);
       String context = start == at ? "" : ", " + e.getContext() + " from line " + start;
-      throw text.mistake(at, "is not YAML: " + e.getProblem() + context);
+      throw text.mistake(at, "is not YAML: " + e.getProblem() + context + text.invisibleHint());
     } catch (ReaderException e) {
       throw text.mistake(
           "has the control character U+%04X: save the file as UTF-8, or write an escape in quotes"
@@ -89,6 +96,13 @@ final class YamlTokens implements FileTokens {
     }
     if (!TEXT_TAGS.contains(tag) || event.getAnchor().isPresent()) {
       throw text.mistake(line, "a value that begins with ! or & needs quotes");
+    }
+    Matcher space = FALSE_SPACE.matcher(event.getValue());
+    if (event.isPlain() && space.find()) {
+      throw text.mistake(
+          line,
+          "has %s: replace it by a space, or put the text in quotes"
+              .formatted(SafeText.invisibleIn(space.group()).orElseThrow()));
     }
     boolean quoted =
         event.getScalarStyle() == ScalarStyle.SINGLE_QUOTED

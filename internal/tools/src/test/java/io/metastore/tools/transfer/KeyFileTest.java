@@ -51,7 +51,7 @@ final class KeyFileTest {
     String[] parts = {
       "\n", "\n", " ", "\t", "\r", "a", "a", "ü", "😀", "#", ": ", "- ", "---", "\"", "'", "\\",
       "no", "\033", "\u0085", "\u00a0", "\u2028", "\u202e", "\ufeff", "\uffff", "\0", "|", "$a",
-      "${a}"
+      "${a}", "\u3000", "\u200b"
     };
     Random random = new Random(3);
     Map<Bytes, Bytes> entries = new TreeMap<>();
@@ -147,6 +147,28 @@ final class KeyFileTest {
   void aMistakeIsNamedWithItsLine(String lines, String beginning) {
     String message = mistake(lines.replace(';', '\n').getBytes(UTF_8));
     assertTrue(message.startsWith(beginning), message);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "a:_1",
+        "a: 1\nb:_2\nc: 3",
+        "a:_Note: call back",
+        "a: 1\n__b: 2",
+        "a: 1_",
+        "- key:_a\n  value: 1"
+      })
+  void aNoBreakSpaceInThePlaceOfASpaceIsNamed(String text) {
+    String message = mistake(text.replace('_', '\u00a0').getBytes(UTF_8));
+    assertTrue(message.contains("U+00A0"), message);
+  }
+
+  @Test
+  void aNoBreakSpaceWithinAValueOrInQuotesStays() throws IOException {
+    assertEquals(
+        Map.of(Bytes.of("a"), Bytes.of("5\u00a0m"), Bytes.of("b"), Bytes.of("\u00a0")),
+        read("a: 5\u00a0m\nb: '\u00a0'".getBytes(UTF_8)));
   }
 
   @Test

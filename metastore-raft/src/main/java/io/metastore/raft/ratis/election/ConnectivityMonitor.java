@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class ConnectivityMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectivityMonitor.class);
 
-  /** Number of the field, unknown to Ratis , that marks an answer. */
+  /** Number of the field, unknown to Ratis, that marks an answer. */
   private static final int ONE_WAY_FIELD = 1001;
 
   static final UnknownFieldSet ONE_WAY =

@@ -28,7 +28,11 @@ import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.MoveLeaderRequest;
+import io.metastore.core.message.PeerNothing;
+import io.metastore.core.message.PeerRequest;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.protocol.logging.EventLog;
+import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.ratis.peer.RatisIds;
 import java.io.IOException;
@@ -37,8 +41,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -185,10 +191,17 @@ final class StoreGuardIT {
   }
 
   @Test
-  void aMemberThatIsElectedWhileItRebuildsItsStoreLetsAnotherOneLead() throws Exception {
+  void aMemberThatIsElectedWhileItRebuildsItsStoreLetsAnIntactOneLead() throws Exception {
     try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
       String name = cluster.follower();
-      Node other = cluster.node(cluster.other(name));
+      // Among equal logs, that of the lowest id would come first.
+      List<Node> others =
+          cluster.nodes().stream()
+              .filter(node -> !node.equals(cluster.node(name)))
+              .sorted(Comparator.comparingLong(node -> node.consensus().memberId()))
+              .toList();
+      RaftNode alsoWrong = (RaftNode) others.getFirst();
+      Node other = others.getLast();
       CompletableFuture<Void> restoring = new CompletableFuture<>();
       CompletableFuture<Void> mayRestore = new CompletableFuture<>();
       cluster.stop(name);
@@ -207,16 +220,37 @@ final class StoreGuardIT {
         for (int i = 0; i < MORE_THAN_THE_COMMIT_STREAM; i++) {
           put(other, "filler", "v" + i);
         }
+        alsoWrong.views.distrust(true);
         TestCluster.until("its election", () -> isElected((RaftNode) wrong));
 
         TestCluster.until("another leader", () -> !wrong.consensus().isLeader());
         put(other, "meanwhile", "value");
+        assertFalse(
+            offers(other, wrong).contains(MemberIds.hex(alsoWrong.consensus().memberId())),
+            "the leadership was offered to a wrong store");
       } finally {
+        alsoWrong.views.distrust(false);
         mayRestore.complete(null);
       }
 
       awaitRebuilt(cluster, name);
     }
+  }
+
+  /** Returns the text of the events in which a member has offered its leadership. */
+  private static String offers(Node asker, Node member) throws Exception {
+    var question =
+        PeerRequest.newBuilder()
+            .setStatus(PeerNothing.getDefaultInstance())
+            .setEventsMax(EventLog.EVENTS_MAX);
+    return get(asker.ask(member.consensus().memberId(), question, TIMEOUT))
+        .getReport()
+        .getEvents()
+        .getEventsList()
+        .stream()
+        .map(Object::toString)
+        .filter(event -> event.contains("repairs its store"))
+        .collect(Collectors.joining());
   }
 
   /** Makes a member a candidate, as its election timeout would. Returns true if it leads. */

@@ -6,15 +6,15 @@ import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
-import io.metastore.core.watch.ServedWatchStream;
 import io.metastore.core.watch.WatchReceiver;
+import io.metastore.core.watch.WatchStream;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Fake watch stream that answers every request with "created" at once. */
-public final class FakeWatchStream implements ServedWatchStream {
+public final class FakeWatchStream implements WatchStream {
   private final WatchReceiver receiver;
   private final Supplier<ResponseHeader> header;
   private final AtomicBoolean over = new AtomicBoolean();

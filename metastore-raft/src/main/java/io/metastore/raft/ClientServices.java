@@ -100,7 +100,7 @@ final class ClientServices {
     var published = new ArrayList<>(earlier);
     published.add(watches);
     published.add(auth);
-    return new ApplyListeners(published, leaseExpirer, tokens::applied, clusterChanged);
+    return new ApplyListeners(published, leaseExpirer::applied, tokens::applied, clusterChanged);
   }
 
   /** Forks the tasks. The log must be running. */

@@ -44,8 +44,8 @@ import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.reply.ReplyReader;
-import io.metastore.core.watch.ServedWatchStream;
 import io.metastore.core.watch.WatchReceiver;
+import io.metastore.core.watch.WatchStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
@@ -115,7 +115,7 @@ public interface MetadataStore {
    * Opens a stream for watches. It ends with {@link io.metastore.api.error.ErrorCode#STOPPED} when
    * the node stops. A watch is cancelled as soon as the caller may not read its keys.
    */
-  ServedWatchStream watch(WatchReceiver receiver);
+  WatchStream watch(WatchReceiver receiver);
 
   /**
    * Reads keys in pieces that each take little memory, whatever the size of the range. Linearizable

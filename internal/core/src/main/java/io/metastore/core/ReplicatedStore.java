@@ -57,9 +57,9 @@ import io.metastore.core.quota.Quota;
 import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.reply.ReplyReader;
-import io.metastore.core.watch.ServedWatchStream;
 import io.metastore.core.watch.WatchHub;
 import io.metastore.core.watch.WatchReceiver;
+import io.metastore.core.watch.WatchStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
@@ -352,8 +352,8 @@ public final class ReplicatedStore implements MetadataStore {
   }
 
   @Override
-  public ServedWatchStream watch(WatchReceiver receiver) {
-    ServedWatchStream stream = parts.watches().stream(receiver);
+  public WatchStream watch(WatchReceiver receiver) {
+    WatchStream stream = parts.watches().stream(receiver);
     stream.restrictTo(reads.caller().identity());
     return stream;
   }

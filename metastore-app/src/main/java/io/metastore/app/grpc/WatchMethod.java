@@ -15,8 +15,8 @@ import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
 import io.metastore.core.task.Failures;
-import io.metastore.core.watch.ServedWatchStream;
 import io.metastore.core.watch.WatchReceiver;
+import io.metastore.core.watch.WatchStream;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -37,7 +37,7 @@ final class WatchMethod extends ServedCall<WatchRequest, WatchResponse>
           "this member may lack changes, because it cannot catch up with a leader; resume at"
               + " another member");
 
-  private volatile @Nullable ServedWatchStream stream; // set once, unless the call is refused
+  private volatile @Nullable WatchStream stream; // set once, unless the call is refused
   // Takes precedence over the reason with which the stream ends.
   private volatile @Nullable Status refusal;
 
@@ -58,7 +58,7 @@ final class WatchMethod extends ServedCall<WatchRequest, WatchResponse>
     }
   }
 
-  private ServedWatchStream stream() {
+  private WatchStream stream() {
     return Objects.requireNonNull(stream, "stream");
   }
 

@@ -10,8 +10,8 @@ import io.metastore.core.message.AuthUserAddRequest;
 import io.metastore.core.message.AuthUserGrantRoleRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.WatchResponse;
-import io.metastore.core.watch.ServedWatchStream;
 import io.metastore.core.watch.WatchReceiver;
+import io.metastore.core.watch.WatchStream;
 import io.metastore.raft.TestPassword;
 import java.time.Duration;
 import java.util.HashMap;
@@ -111,7 +111,7 @@ final class Stranger {
   /** Watches all keys for a while. The result completes normally if an event arrives. */
   private static CompletableFuture<WatchResponse> watch(MetadataStore store) {
     FirstEvent first = new FirstEvent();
-    ServedWatchStream stream = store.watch(first);
+    WatchStream stream = store.watch(first);
     stream.request(Clients.watchOfEverything(1));
     return first
         .arrived

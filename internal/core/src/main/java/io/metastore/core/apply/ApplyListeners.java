@@ -1,6 +1,7 @@
 package io.metastore.core.apply;
 
 import io.metastore.core.auth.TokenChange;
+import io.metastore.core.mvcc.LeaseChange;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -9,14 +10,15 @@ import java.util.function.Consumer;
  * throw.
  *
  * @param publications receive every publication, in this order
- * @param leases receives changes of leases when readers see them
+ * @param leases receives changes of leases in their order, when readers see them, and before their
+ *     commands are answered
  * @param tokens receives changes of tokens before their entries are published, so that a reader
  *     that sees the index of a token's entry as applied also finds the token
  * @param members called when readers see a change of the members
  */
 public record ApplyListeners(
     List<PublicationListener> publications,
-    LeaseListener leases,
+    Consumer<List<LeaseChange>> leases,
     Consumer<List<TokenChange>> tokens,
     Runnable members) {
   /** Listeners that do nothing. */

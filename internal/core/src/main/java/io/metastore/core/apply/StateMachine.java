@@ -239,7 +239,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
       listener.published(store.newest(), writer.changes());
     }
     if (!writer.leases().changes().isEmpty()) {
-      listeners.leases().applied(writer.leases().changes());
+      listeners.leases().accept(writer.leases().changes());
     }
     if (membersChanged) {
       membersChanged = false;
@@ -263,7 +263,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
       listeners.tokens().accept(List.of(new TokenChange.AllDropped()));
     }
     store.publish(newest, auth);
-    listeners.leases().applied(List.of(new LeaseChange.TimesReplaced()));
+    listeners.leases().accept(List.of(new LeaseChange.TimesReplaced()));
     cache.clear();
     foreignKeys.clear();
     applied = AppliedEntries.read(newest.view());

@@ -1,7 +1,6 @@
 package io.metastore.core.lease;
 
 import io.metastore.api.error.ErrorCode;
-import io.metastore.core.apply.LeaseListener;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.consensus.NodeMetrics;
@@ -37,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #run}, or {@link #check} instead of it, belongs to one thread; all other methods are
  * thread-safe.
  */
-public final class LeaseExpirer implements LeaseListener {
+public final class LeaseExpirer {
   /** Time between two searches for expired leases. */
   public static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
@@ -169,7 +168,7 @@ public final class LeaseExpirer implements LeaseListener {
     return !held && !timesReplaced;
   }
 
-  @Override
+  /** Called on the apply thread when commands have changed leases. */
   public void applied(List<LeaseChange> changes) {
     Leadership leadership = trackedLeadership;
     for (LeaseChange each : changes) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. The lock is held for short work only, and never while sending.
  */
-final class BufferedStream implements ServedWatchStream {
+final class BufferedStream implements WatchStream {
   /** Number of waiting responses at which the stream takes no more requests. */
   private static final int ANSWERS_MAX = 128;
 

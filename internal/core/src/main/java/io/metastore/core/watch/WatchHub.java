@@ -133,7 +133,7 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
   /**
    * Opens a stream for a client. It ends at once if there are too many, or after {@link #close}.
    */
-  public ServedWatchStream stream(WatchReceiver receiver) {
+  public WatchStream stream(WatchReceiver receiver) {
     BufferedStream stream = new BufferedStream(this, receiver);
     streams.add(stream);
     if (closed) {

@@ -86,7 +86,7 @@ final class LeaseRig implements AutoCloseable {
             engine,
             published,
             consensus,
-            new ApplyListeners(List.of(), expirer, changes -> {}, () -> {}),
+            new ApplyListeners(List.of(), expirer::applied, changes -> {}, () -> {}),
             MemoryBudget.ofHeap());
     consensus.applyTo(stateMachine);
     store =

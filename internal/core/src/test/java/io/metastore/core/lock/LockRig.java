@@ -84,7 +84,7 @@ final class LockRig implements AutoCloseable {
             engine,
             published,
             consensus,
-            new ApplyListeners(List.of(hub), expirer, changes -> {}, () -> {}),
+            new ApplyListeners(List.of(hub), expirer::applied, changes -> {}, () -> {}),
             MemoryBudget.ofHeap());
     hub.start(scope);
     scope.fork("expirer", expirer::run);

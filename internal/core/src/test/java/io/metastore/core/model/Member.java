@@ -106,7 +106,7 @@ final class Member implements AutoCloseable {
               engine,
               published,
               log,
-              new ApplyListeners(List.of(hub), expirer, changes -> {}, () -> {}),
+              new ApplyListeners(List.of(hub), expirer::applied, changes -> {}, () -> {}),
               MemoryBudget.ofHeap());
       log.start(stateMachine);
       log.replay();

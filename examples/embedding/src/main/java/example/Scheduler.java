@@ -3,53 +3,82 @@ package example;
 import io.metastore.api.Codec;
 import io.metastore.api.Election;
 import io.metastore.api.Metastore;
-import io.metastore.api.Transaction;
 import io.metastore.api.TypedKeys;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
-/** Job scheduler. The value of a job is the name of its worker, or empty while the job waits. */
-record Scheduler(Metastore store, TypedKeys<Long> budgets, TypedKeys<String> jobs) {
+/** Job scheduler with budgets, an elected leader, and workers that may crash. */
+final class Scheduler {
+  private static final String NO_WORKER = "";
+
+  private final Metastore store;
+  final TypedKeys<Long> budgets; // what each team has left
+  private final TypedKeys<Long> receipts; // the cost of each job that was ever accepted
+  private final TypedKeys<String> queue; // the worker of each unfinished job
+
   Scheduler(Metastore store) {
-    this(store, store.typed("/budgets/", Codec.DECIMAL), store.typed("/crew/jobs/", Codec.TEXT));
+    this.store = store;
+    budgets = store.typed("/budgets/", Codec.DECIMAL);
+    receipts = store.typed("/receipts/", Codec.DECIMAL);
+    queue = store.typed("/work/queue/", Codec.TEXT);
   }
 
+  /** Returns false if the team cannot pay. A repeated call for the same job changes nothing. */
   boolean submit(String team, String job, long cost) {
     return store.transact(tx -> {
+      if (tx.get(receipts, job).isPresent()) return true;
       long left = tx.get(budgets, team).orElse(0L);
-      if (left < cost || tx.get(jobs, job).isPresent()) return false;
+      if (left < cost) return false;
       tx.put(budgets, team, left - cost);
-      tx.put(jobs, job, "");
+      tx.put(receipts, job, cost);
+      tx.put(queue, job, NO_WORKER);
       return true;
     });
   }
 
+  /** Gives each job a live worker, whenever the jobs or the workers change. */
   void lead(Election.Leadership term) throws InterruptedException {
     var changes = new Semaphore(0);
-    try (var work = store.cache("/crew/")) {
-      work.addListener(change -> changes.release());
+    try (var jobsAndWorkers = store.cache("/work/")) {
+      jobsAndWorkers.addListener(change -> changes.release());
       while (true) {
-        changes.acquire(Math.max(1, changes.availablePermits()));
-        store.transactWithoutResult(tx -> assign(tx, term));
+        changes.acquire();
+        changes.drainPermits();
+        var live = List.copyOf(store.registry("/work/workers").instances().keySet());
+        if (live.isEmpty()) continue;
+        queue.list().forEach((job, worker) -> {
+          if (!live.contains(worker)) assign(term, job, live);
+        });
       }
     }
   }
 
-  private void assign(Transaction tx, Election.Leadership term) {
-    tx.require(term.stillLeading());
-    var live = List.copyOf(tx.list(store.typed("/crew/workers/", Codec.TEXT)).keySet());
-    var orphans = tx.list(jobs).entrySet().stream().filter(job -> !live.contains(job.getValue()));
-    orphans.limit(live.isEmpty() ? 0 : 100).forEach(job ->
-        tx.put(jobs, job.getKey(), live.get(Math.floorMod(job.getKey().hashCode(), live.size()))));
+  private void assign(Election.Leadership term, String job, List<String> live) {
+    String worker = live.get(Math.floorMod(job.hashCode(), live.size()));
+    store.transactWithoutResult(tx -> {
+      tx.require(term.stillLeading());
+      if (tx.get(queue, job).isPresent()) tx.put(queue, job, worker);
+    });
   }
 
+  /** Runs the jobs of a worker, also those that it had before a restart. */
   void work(String name, Consumer<String> task) throws InterruptedException {
-    var mine = new LinkedBlockingQueue<String>();
-    try (var me = store.registry("/crew/workers").register(name, ""); var all = jobs.cache()) {
-      all.addListener(job -> job.value().filter(name::equals).ifPresent(own -> mine.add(job.id())));
-      while (true) task.andThen(jobs::delete).accept(mine.take());
+    var inbox = new LinkedBlockingQueue<String>();
+    Optional<String> me = Optional.of(name);
+    try (var registration = store.registry("/work/workers").register(name, "");
+        var jobs = queue.cache()) {
+      jobs.addListener(change -> {
+        if (change.value().equals(me)) inbox.add(change.id());
+      });
+      while (true) {
+        String job = inbox.take();
+        if (!queue.get(job).equals(me)) continue; // It is done, or another worker has it now.
+        task.accept(job);
+        queue.delete(job);
+      }
     }
   }
 }

@@ -17,7 +17,7 @@ public final class SchedulerDemo {
     try (Metastore store = Metastore.inMemory().servingClients(anyPort).open();
         ExecutorService workers = Executors.newCachedThreadPool()) {
       Scheduler scheduler = new Scheduler(store);
-      scheduler.budgets().put("blue", 10L);
+      scheduler.budgets.put("blue", 10L);
       System.out.println("report accepted: " + scheduler.submit("blue", "report", 7));
       System.out.println("export accepted: " + scheduler.submit("blue", "export", 7));
 
@@ -27,6 +27,8 @@ public final class SchedulerDemo {
         System.out.println("the first worker has crashed during " + job);
         job = firstJob(workers, scheduler, "second", any -> {});
         System.out.println("the second worker has done " + job);
+        System.out.println("report accepted: " + scheduler.submit("blue", "report", 7));
+        System.out.println("budget left: " + scheduler.budgets.get("blue").orElseThrow());
       } finally {
         workers.shutdownNow();
       }

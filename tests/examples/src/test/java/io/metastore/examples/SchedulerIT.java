@@ -26,9 +26,11 @@ final class SchedulerIT {
             "report accepted: true",
             "export accepted: false",
             "the first worker has crashed during report",
-            "the second worker has done report"),
+            "the second worker has done report",
+            "report accepted: true",
+            "budget left: 3"),
         GUIDE.run(project.folder(), "example.SchedulerDemo").stream()
-            .filter(line -> line.contains("accepted: ") || line.contains(" worker has "))
+            .filter(line -> line.matches(".*(accepted:|worker has|budget left:) .*"))
             .toList());
   }
 }

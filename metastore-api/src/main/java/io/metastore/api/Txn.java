@@ -36,10 +36,16 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
 
   /**
    * Returns a transaction with these conditions and no operations. Without conditions it always
-   * succeeds.
+   * succeeds. This method is static, so it always begins a new transaction: add further conditions
+   * with {@link #and}.
    */
   public static Txn when(Compare... compares) {
     return new Txn(List.of(compares), List.of(), List.of());
+  }
+
+  /** Returns the same transaction with more conditions. */
+  public Txn and(Compare... conditions) {
+    return new Txn(joined(compares, conditions), success, failure);
   }
 
   /** Returns the same transaction with more operations for the case that all conditions hold. */
@@ -54,8 +60,8 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
     return new Txn(compares, success, joined(failure, operations));
   }
 
-  private static List<Operation> joined(List<Operation> first, Operation... more) {
-    List<Operation> all = new ArrayList<>(first);
+  private static <T> List<T> joined(List<T> first, T[] more) {
+    List<T> all = new ArrayList<>(first);
     Collections.addAll(all, more);
     return all;
   }

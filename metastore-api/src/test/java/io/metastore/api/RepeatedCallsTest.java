@@ -16,6 +16,17 @@ final class RepeatedCallsTest {
   private static final URI SECOND = URI.create("http://127.0.0.1:2");
 
   @Test
+  void conditionsAndOperationsOfATransactionAddUp() {
+    Compare first = Compare.exists("a");
+    Compare second = Compare.missing("b");
+    Put put = Put.of("a", "");
+    Delete delete = Delete.of("b");
+    assertEquals(
+        new Txn(List.of(first, second), List.of(put, delete), List.of(delete, put)),
+        Txn.when(first).then(put).otherwise(delete).and(second).then(delete).otherwise(put));
+  }
+
+  @Test
   void filtersOfARangeAllApply() {
     Range range =
         Range.of("a")

@@ -12,7 +12,8 @@ import java.util.SortedMap;
  * has returned.
  *
  * <p>Keys are those of the store or namespace whose {@code transact} was called. {@link TypedKeys}
- * keep their own namespace, so one transaction can span several namespaces.
+ * keep their own namespace, so one transaction can span several namespaces. Those of another store
+ * are refused with {@link IllegalArgumentException}.
  *
  * <p>Not thread-safe. After the function has ended, each method throws {@link
  * IllegalStateException}. If a read fails, the run writes nothing, even if the function catches the

@@ -35,13 +35,6 @@ record CodedKeys<T>(RecipeHost store, String prefix, Codec<T> codec) implements 
     Arguments.present(codec, "codec");
   }
 
-  static <T> CodedKeys<T> of(TypedKeys<T> keys) {
-    if (Arguments.present(keys, "keys") instanceof CodedKeys<T> coded) {
-      return coded;
-    }
-    throw new IllegalArgumentException("keys must come from Metastore.typed: " + keys);
-  }
-
   /** Selects the keys of all ids. The prefix itself is not among them. */
   Keys all() {
     Bytes first = Bytes.of(prefix + '\0');

@@ -37,7 +37,7 @@ record ViewTransaction(RecipeHost view, TransactionRun run) implements Transacti
 
   @Override
   public <T> Optional<T> get(TypedKeys<T> keys, String id) {
-    CodedKeys<T> coded = CodedKeys.of(keys);
+    CodedKeys<T> coded = own(keys);
     return run.get(coded.wholeKey(id)).map(value -> coded.decode(id, value));
   }
 
@@ -67,7 +67,7 @@ record ViewTransaction(RecipeHost view, TransactionRun run) implements Transacti
 
   @Override
   public <T> SortedMap<String, T> list(TypedKeys<T> keys) {
-    CodedKeys<T> coded = CodedKeys.of(keys);
+    CodedKeys<T> coded = own(keys);
     SortedMap<String, T> values = new TreeMap<>();
     list(coded.store(), coded.all())
         .forEach((key, value) -> values.put(coded.id(key), coded.decode(coded.id(key), value)));
@@ -81,7 +81,7 @@ record ViewTransaction(RecipeHost view, TransactionRun run) implements Transacti
 
   @Override
   public void prefetch(TypedKeys<?> keys, Collection<String> ids) {
-    run.prefetch(ids.stream().map(CodedKeys.of(keys)::wholeKey).toList());
+    run.prefetch(ids.stream().map(own(keys)::wholeKey).toList());
   }
 
   @Override
@@ -96,13 +96,13 @@ record ViewTransaction(RecipeHost view, TransactionRun run) implements Transacti
 
   @Override
   public <T> void put(TypedKeys<T> keys, String id, T value) {
-    CodedKeys<T> coded = CodedKeys.of(keys);
+    CodedKeys<T> coded = own(keys);
     run.put(coded.wholeKey(id), coded.putOf(id, value));
   }
 
   @Override
   public <T> void put(TypedKeys<T> keys, String id, T value, Lease lease) {
-    CodedKeys<T> coded = CodedKeys.of(keys);
+    CodedKeys<T> coded = own(keys);
     run.put(coded.wholeKey(id), coded.putOf(id, value).withLease(lease));
   }
 
@@ -118,7 +118,7 @@ record ViewTransaction(RecipeHost view, TransactionRun run) implements Transacti
 
   @Override
   public void delete(TypedKeys<?> keys, String id) {
-    run.delete(CodedKeys.of(keys).wholeKey(id));
+    run.delete(own(keys).wholeKey(id));
   }
 
   @Override
@@ -126,6 +126,17 @@ record ViewTransaction(RecipeHost view, TransactionRun run) implements Transacti
     Keys keys = Arguments.present(condition, "condition").keys();
     Keys whole = condition.absolute() ? keys : view.wholeKeys(keys);
     run.require(new Compare(whole, condition.relation(), condition.operand()));
+  }
+
+  /** Refuses keys of another store, which would be read and written in this one. */
+  private <T> CodedKeys<T> own(TypedKeys<T> keys) {
+    if (Arguments.present(keys, "keys") instanceof CodedKeys<T> coded
+        && coded.store().recipeSlot().equals(view.recipeSlot())) {
+      return coded;
+    }
+    throw new IllegalArgumentException(
+        "a transaction cannot span stores: get the keys from typed() of the store that runs it,"
+            + " or of one of its namespaces");
   }
 
   private Bytes whole(Bytes key) {

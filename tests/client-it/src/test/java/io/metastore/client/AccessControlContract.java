@@ -127,6 +127,35 @@ abstract class AccessControlContract {
   }
 
   @Test
+  void transactionNeedsPermissionsOnlyForItsOwnKeys() {
+    access().addUser("team", "secret");
+    access().addRole("team");
+    access().grantRole("team", "team");
+    access().grantPermission("team", KeyPermission.readWrite(Keys.prefix("/team/")));
+    try (Metastore user = anonymous().asUser("team", "secret").connect()) {
+      Metastore team = user.namespace("/team/");
+      // In the last round, the listed keys are more than a request has conditions.
+      for (int size : List.of(0, 100, 200)) {
+        int listed =
+            team.transact(
+                tx -> {
+                  tx.prefetch(List.of("a", "b"));
+                  int found = tx.list("").size();
+                  for (int id = found; id < found + 100; id++) {
+                    tx.put("key" + id, "");
+                  }
+                  return found;
+                });
+        assertEquals(size, listed);
+      }
+      assertFails(ErrorCode.PERMISSION_DENIED, () -> user.transact(tx -> tx.list("/")));
+    } finally {
+      access().deleteRole("team");
+      access().deleteUser("team");
+    }
+  }
+
+  @Test
   void everyKindOfRangeIsListedAsGrantedAndRevokedAsListed() {
     access().addRole("ranges");
     List<KeyPermission> granted =

@@ -2,9 +2,12 @@ package io.metastore.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.Codec;
 import io.metastore.api.Metastore;
 import io.metastore.api.Transaction;
+import io.metastore.api.TypedKeys;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
@@ -88,6 +91,37 @@ final class TransactionFailuresTest {
     script.next("range", failing(ErrorCode.PERMISSION_DENIED));
     assertThrows(RefusedException.class, () -> store.transactWithoutResult(this::append));
     assertEquals(4, runs.get());
+  }
+
+  @Test
+  void typedKeysOfAnotherStoreAreRefused() {
+    try (Metastore another = Metastore.inMemory().open()) {
+      TypedKeys<String> foreign = another.typed("/foreign/", Codec.TEXT);
+      for (Consumer<Transaction> call :
+          List.<Consumer<Transaction>>of(
+              tx -> tx.put(foreign, "a", "1"),
+              tx -> tx.get(foreign, "a"),
+              tx -> tx.list(foreign),
+              tx -> tx.prefetch(foreign, List.of("a")),
+              tx -> tx.delete(foreign, "a"))) {
+        assertThrows(IllegalArgumentException.class, () -> real.transactWithoutResult(call));
+      }
+    }
+  }
+
+  @Test
+  void refusalOfTooManyReadsCountsThem() {
+    Consumer<Transaction> reader =
+        tx -> {
+          for (int id = 0; id < 200; id++) {
+            tx.get("/long/" + "k".repeat(8000) + id);
+          }
+          tx.put("/small", "");
+        };
+    String refusal =
+        assertThrows(RefusedException.class, () -> real.transactWithoutResult(reader)).toString();
+    assertTrue(refusal.contains("200 conditions"), refusal);
+    assertTrue(refusal.contains("--max-request-bytes"), refusal);
   }
 
   @Test

@@ -48,7 +48,8 @@ final class RefusalDetails {
       case PERMISSION_DENIED -> some(parts(request).flatMap(RefusalDetails::access));
       case TOO_MANY_OPS -> request instanceof Txn txn ? operations(txn) : "";
       case REQUEST_TOO_LARGE ->
-          largest(request, put -> put.value().orElse(Bytes.EMPTY).size())
+          conditions(request)
+              + largest(request, put -> put.value().orElse(Bytes.EMPTY).size())
               + "the limit is --max-request-bytes, or withRequestLimit; by default 1.5 MiB";
       case KEY_TOO_LONG ->
           largest(request, put -> put.key().size())
@@ -111,6 +112,13 @@ final class RefusalDetails {
             .orElse(0);
     int branch = Math.max(txn.success().size(), txn.failure().size());
     return Math.max(txn.compares().size(), branch) + nested;
+  }
+
+  /** A transaction as a function has a condition for each key that it has read. */
+  private static String conditions(Operation request) {
+    int count =
+        parts(request).mapToInt(part -> part instanceof Txn txn ? txn.compares().size() : 0).sum();
+    return count > 1 ? count + " conditions or keys that were read; " : "";
   }
 
   private static String largest(Operation request, ToIntFunction<Put> size) {

@@ -23,7 +23,7 @@ final class Scheduler {
     this.store = store;
     budgets = store.typed("/budgets/", Codec.DECIMAL);
     receipts = store.typed("/receipts/", Codec.DECIMAL);
-    queue = store.typed("/work/queue/", Codec.TEXT);
+    queue = store.typed("/scheduler/queue/", Codec.TEXT);
   }
 
   /** Returns false if the team cannot pay. A repeated call for the same job changes nothing. */
@@ -42,12 +42,12 @@ final class Scheduler {
   /** Gives each job a live worker, whenever the jobs or the workers change. */
   void lead(Election.Leadership term) throws InterruptedException {
     var changes = new Semaphore(0);
-    try (var jobsAndWorkers = store.cache("/work/")) {
+    try (var jobsAndWorkers = store.cache("/scheduler/")) {
       jobsAndWorkers.addListener(change -> changes.release());
       while (true) {
         changes.acquire();
         changes.drainPermits();
-        var live = List.copyOf(store.registry("/work/workers").instances().keySet());
+        var live = List.copyOf(store.registry("/scheduler/workers").instances().keySet());
         if (live.isEmpty()) continue;
         queue.list().forEach((job, worker) -> {
           if (!live.contains(worker)) assign(term, job, live);
@@ -68,7 +68,7 @@ final class Scheduler {
   void work(String name, Consumer<String> task) throws InterruptedException {
     var inbox = new LinkedBlockingQueue<String>();
     Optional<String> me = Optional.of(name);
-    try (var registration = store.registry("/work/workers").register(name, "");
+    try (var registration = store.registry("/scheduler/workers").register(name, "");
         var jobs = queue.cache()) {
       jobs.addListener(change -> {
         if (change.value().equals(me)) inbox.add(change.id());

@@ -42,9 +42,14 @@ final class BindChecks {
         context, validators.length == 0 ? handler : new ValidationBindHandler(handler, validators));
   }
 
-  /** Returns only the application's advisors, for values that were checked before. */
+  /** Returns the application's advisors, and ignores failures: the values were checked before. */
   static BindHandler lenient(ApplicationContext context) {
     return advised(context, new IgnoreErrorsBindHandler());
+  }
+
+  /** Returns only the application's advisors. A failure ends the binding. */
+  static BindHandler plain(ApplicationContext context) {
+    return advised(context, BindHandler.DEFAULT);
   }
 
   private static BindHandler advised(ApplicationContext context, BindHandler plain) {

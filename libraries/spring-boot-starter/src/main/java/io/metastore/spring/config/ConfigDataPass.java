@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.context.config.ConfigDataException;
 import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
@@ -31,7 +34,7 @@ import org.springframework.util.ClassUtils;
  * the same marks as the application's environment, and each part belongs to the next mark below it.
  */
 final class ConfigDataPass {
-  /** Location of {@link #file()}. No import can have it, as it is neither folder nor document. */
+  /** Location of {@link #files()}. No import can have it, as it is neither folder nor document. */
   static final String FILE_LOCATION = ConfigImport.SCHEME + "file";
 
   /** Boot creates the resolvers itself, and its way to pass them objects differs in Boot 4. */
@@ -57,8 +60,8 @@ final class ConfigDataPass {
    * @throws SetupException if a document is malformed or missing; the message has no values
    */
   List<PropertyLayer> run(ConfigurableApplicationContext context) {
-    Map<String, Object> locations = importProperties(false);
-    locations.put("spring.config.location", FILE_LOCATION);
+    Map<String, Object> locations = importProperties("");
+    locations.put("spring.config.location", "optional:" + FILE_LOCATION);
     ConfigurableEnvironment own = PassEnvironment.of(context.getEnvironment(), locations);
     List<PropertySource<?>> before = own.getPropertySources().stream().toList();
     ClassLoader loader = ClassUtils.overrideThreadContextClassLoader(context.getClassLoader());
@@ -96,10 +99,25 @@ final class ConfigDataPass {
   }
 
   private void requireSameProfiles(Environment withDocuments, Environment application) {
-    if (!profiles(withDocuments).equals(profiles(application))) {
+    Set<String> wanted = profiles(withDocuments);
+    // The pass begins with the application's profiles, so Boot only shows those that are added.
+    List<String> lists = new ArrayList<>(List.of("spring.profiles.active"));
+    wanted.forEach(profile -> lists.add("spring.profiles.group." + profile));
+    for (String list : lists) {
+      ConfigurationPropertyName name = ConfigurationPropertyName.adapt(list, '.');
+      Bindable<Set<String>> names = Bindable.setOf(String.class);
+      Binder.get(withDocuments)
+          .bind(name, names)
+          .ifBound(
+              stored ->
+                  Binder.get(application).bind(name, names).orElse(Set.of()).stream()
+                      .filter(profile -> !stored.contains(profile))
+                      .forEach(wanted::remove));
+    }
+    if (!wanted.equals(profiles(application))) {
       throw new SetupException(
           "The documents of %s change the profiles from %s to %s, but the profiles are fixed before the store opens."
-              .formatted(imports, profiles(application), profiles(withDocuments)),
+              .formatted(imports, profiles(application), wanted),
           "Move spring.profiles.* from the store to the application's files or arguments.");
     }
   }
@@ -120,17 +138,24 @@ final class ConfigDataPass {
     return warnings;
   }
 
-  /** Returns a stand-in for the application's files, with the imports that they have. */
-  ImportResource file() {
-    String name = "the application's files";
-    return new ImportResource(
-        name, List.of(new MapPropertySource(name, importProperties(true))), false);
+  /**
+   * Returns a stand-in for each of the application's files that has imports. They are separate,
+   * because Boot ranks some documents of profiles above all imports of the same file.
+   */
+  List<ImportResource> files() {
+    return imports.marks().stream()
+        .map(ImportMark::file)
+        .filter(file -> !file.isEmpty())
+        .distinct()
+        .map(file -> new MapPropertySource(file, importProperties(file)))
+        .map(source -> new ImportResource(source.getName(), List.of(source), false))
+        .toList();
   }
 
-  private Map<String, Object> importProperties(boolean inFile) {
+  private Map<String, Object> importProperties(String file) {
     Map<String, Object> properties = new HashMap<>();
     for (ImportMark mark : imports.marks()) {
-      if (mark.inFile() == inFile) {
+      if (mark.file().equals(file)) {
         properties.put(
             "spring.config.import[" + properties.size() + "]", mark.location().location());
       }

@@ -4,12 +4,15 @@ import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -34,8 +37,15 @@ final class FieldUpdate {
     }
   }
 
-  /** A field of both instances. It has {@code nested} if each instance has an own object there. */
-  private record Slot(Field field, Initial former, Initial next, @Nullable FieldUpdate nested) {}
+  /**
+   * A field of both instances.
+   *
+   * @param alike true if both began with the same state, so that only the binding can make them
+   *     differ, however deep within the value
+   * @param nested not null if each instance has an own object there
+   */
+  private record Slot(
+      Field field, Initial former, Initial next, boolean alike, @Nullable FieldUpdate nested) {}
 
   /** One write to the bean, or to an object within it. */
   record Write(Field field, Object owner, @Nullable Object value) {
@@ -70,7 +80,8 @@ final class FieldUpdate {
           nested = new FieldUpdate(first, second, visited);
         }
       }
-      slots.add(new Slot(field, initial(first, shared), initial(second, shared), nested));
+      boolean alike = ObjectFields.areSame(first, second);
+      slots.add(new Slot(field, initial(first, shared), initial(second, shared), alike, nested));
     }
   }
 
@@ -111,12 +122,41 @@ final class FieldUpdate {
       Object own = nestedIn(bean, slot);
       if (nested != null && own != null) {
         writes.addAll(nested.writes(own, all));
-      } else if ((nested != null || !isUntouched(slot))
-          && (all || !ObjectFields.areSame(ObjectFields.get(field, former), value))) {
+        continue;
+      }
+      boolean bound = nested != null || !isUntouched(slot);
+      boolean differs = !ObjectFields.areSame(ObjectFields.get(field, former), value);
+      if (differs ? bound || slot.alike() : bound && all) {
         writes.add(new Write(field, bean, value));
       }
     }
     return writes;
+  }
+
+  /**
+   * Returns true if the bean owns an object that no write replaces, such as a pool of threads. Only
+   * the bean's own setters can change that object.
+   */
+  boolean needsSetters(Object bean) {
+    return slots.stream().anyMatch(slot -> needsSetters(bean, slot));
+  }
+
+  private boolean needsSetters(Object bean, Slot slot) {
+    Object own = ObjectFields.get(slot.field(), bean);
+    FieldUpdate nested = slot.nested();
+    if (own == null || !isUntouched(slot)) {
+      return false;
+    }
+    if (nested != null && nestedIn(bean, slot) != null) {
+      return nested.needsSetters(own);
+    }
+    // The contents of the object are not read, because other threads may be changing them.
+    boolean isData =
+        own instanceof Map
+            || own instanceof Collection
+            || own.getClass() == Object.class
+            || BeanUtils.isSimpleValueType(own.getClass());
+    return !isData && (!slot.alike() || slot.next().value() == null);
   }
 
   /**

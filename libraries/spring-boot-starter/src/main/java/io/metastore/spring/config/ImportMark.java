@@ -13,13 +13,13 @@ final class ImportMark extends MapPropertySource {
 
   private final ConfigImport location;
   private final boolean ofProfiles;
-  private final boolean inFile;
+  private final String file;
 
-  ImportMark(ConfigImport location, boolean ofProfiles, boolean inFile) {
+  ImportMark(ConfigImport location, boolean ofProfiles, String file) {
     super(PREFIX + location.path() + (ofProfiles ? " for profiles" : ""), Map.of());
     this.location = location;
     this.ofProfiles = ofProfiles;
-    this.inFile = inFile;
+    this.file = file;
   }
 
   ConfigImport location() {
@@ -30,8 +30,8 @@ final class ImportMark extends MapPropertySource {
     return ofProfiles;
   }
 
-  /** Returns true if a file has the import, and false if an argument or a variable has it. */
-  boolean inFile() {
-    return inFile;
+  /** Returns the name of the file with the import; empty if an argument or a variable has it. */
+  String file() {
+    return file;
   }
 }

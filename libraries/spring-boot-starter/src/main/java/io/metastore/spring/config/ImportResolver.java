@@ -2,6 +2,7 @@ package io.metastore.spring.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigDataLoader;
@@ -53,7 +54,7 @@ final class ImportResolver
       @Nullable Profiles profiles) {
     ConfigDataPass pass = ConfigDataPass.running();
     if (pass != null && location.getValue().equals(ConfigDataPass.FILE_LOCATION)) {
-      return profiles == null ? List.of(pass.file()) : List.of();
+      return profiles == null ? pass.files() : List.of();
     }
     String relative = relativePath(context, location);
     ConfigImport parsed =
@@ -62,8 +63,8 @@ final class ImportResolver
             !location.isOptional());
     List<ImportResource> resources = new ArrayList<>();
     ConfigDataResource parent = context.getParent();
-    if (pass == null || parent == null || parent.equals(pass.file())) {
-      ImportMark mark = new ImportMark(parsed, profiles != null, parent != null);
+    if (pass == null || parent == null || pass.files().contains(parent)) {
+      ImportMark mark = new ImportMark(parsed, profiles != null, Objects.toString(parent, ""));
       resources.add(new ImportResource(mark.getName(), List.of(mark), mark.ofProfiles()));
     }
     if (pass != null && profiles == null) {

@@ -2,6 +2,9 @@ package io.metastore.spring.config;
 
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Timer;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.Aware;
 import org.springframework.beans.factory.BeanInitializationException;
 import org.springframework.beans.factory.DisposableBean;
@@ -37,6 +40,10 @@ final class Initializers {
   private Initializers() {}
 
   static Plan plan(ConfigurableApplicationContext context, String name, Class<?> type) {
+    if (context.getBeanFactory().getMergedBeanDefinition(name).getInitMethodName() != null) {
+      // Such a method usually starts an object of another library.
+      return Plan.SKIP;
+    }
     if (!InitializingBean.class.isAssignableFrom(type) && !hasMethodWith("PostConstruct", type)) {
       return Plan.NONE;
     }
@@ -49,7 +56,7 @@ final class Initializers {
             || cloud.getNeverRefreshable().contains(type.getName()))) {
       return Plan.SKIP;
     }
-    if (onlyHoldsValues(context.getBeanFactory(), name, type)) {
+    if (onlyHoldsValues(context.getBeanFactory(), name, ClassUtils.getUserClass(type))) {
       return Plan.TRIAL;
     }
     return cloud != null ? Plan.RESTART : Plan.SKIP;
@@ -63,8 +70,14 @@ final class Initializers {
         && !Lifecycle.class.isAssignableFrom(type)
         && !Aware.class.isAssignableFrom(type)
         && !hasMethodWith("PreDestroy", type)
+        && ObjectFields.of(type).stream().noneMatch(field -> isResource(field.getType()))
         && Arrays.stream(beans.getDependenciesForBean(name))
             .allMatch(dependency -> Objects.equals(dependency, factory));
+  }
+
+  private static boolean isResource(Class<?> type) {
+    return Stream.of(AutoCloseable.class, Executor.class, Thread.class, Timer.class)
+        .anyMatch(resource -> resource.isAssignableFrom(type));
   }
 
   private static boolean hasMethodWith(String annotation, Class<?> type) {

@@ -2,6 +2,9 @@ package io.metastore.spring.config;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URL;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -65,8 +68,17 @@ final class ObjectFields {
     if (items != null) {
       return items.map(ObjectFields::contents).toList();
     }
-    // Atomic numbers and builders of strings change in place, and have no equals method.
-    return value instanceof Number || value instanceof CharSequence ? value.toString() : value;
+    // Atomic numbers and builders of strings change in place, and have no equals method. The equals
+    // method of an address ignores the name of its host.
+    return Stream.of(
+                Number.class,
+                CharSequence.class,
+                URL.class,
+                InetAddress.class,
+                InetSocketAddress.class)
+            .anyMatch(type -> type.isInstance(value))
+        ? value + " " + Objects.requireNonNull(value).getClass()
+        : value;
   }
 
   /** Returns true if two values certainly have the same state. */
@@ -95,6 +107,20 @@ final class ObjectFields {
               .allMatch(index -> areSame(left.get(index), right.get(index), depth + 1));
     }
     return Objects.equals(contents(first), contents(second));
+  }
+
+  /** Points the static fields in which a trial instance has published itself back to the bean. */
+  @SuppressWarnings("ReferenceEquality") // the instance may equal the bean
+  static void restoreStatics(Object trial, Object bean) {
+    ReflectionUtils.doWithFields(
+        trial.getClass(),
+        field -> {
+          if (field.trySetAccessible() && field.get(null) == trial) {
+            field.set(null, bean);
+          }
+        },
+        field ->
+            Modifier.isStatic(field.getModifiers()) && !Modifier.isFinal(field.getModifiers()));
   }
 
   static @Nullable Object get(Field field, Object owner) {

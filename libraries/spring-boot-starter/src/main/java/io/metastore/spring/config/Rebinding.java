@@ -123,8 +123,13 @@ final class Rebinding {
     comparisons.add(
         () -> {
           if (plan == Initializers.Plan.TRIAL) {
-            initialize(name, before);
-            initialize(name, after);
+            initializeFormer(name, before, live);
+            undo.add(() -> initializeFormer(name, before, live));
+            initialize(name, after, live);
+          }
+          // Before the writes, which complete what the setters leave out.
+          if (update.needsSetters(live)) {
+            changes.add(() -> callSetters(bean, live));
           }
           if (!update.writes(live, false).isEmpty()) {
             // An initializer that runs again gets unconverted values, as at the start.
@@ -149,7 +154,27 @@ final class Rebinding {
     }
   }
 
-  private void initialize(String name, Object instance) {
+  private void callSetters(ConfigurationPropertiesBean bean, Object live) {
+    try {
+      next.bind(
+          prefix(bean), target(bean, live), next.changedValues(former, BindChecks.plain(context)));
+    } catch (BindException e) {
+      // Without the message, which may contain a value.
+      LOG.warn(
+          "The bean {} has refused the new value of {} while in use", bean.getName(), e.getName());
+    }
+  }
+
+  private void initializeFormer(String name, Object instance, Object live) {
+    try {
+      initialize(name, instance, live);
+    } catch (SetupException e) {
+      // A former value may name a file that is gone. That must not prevent its replacement.
+      LOG.debug("The former values of the bean {} are no longer valid", name);
+    }
+  }
+
+  private void initialize(String name, Object instance, Object live) {
     try {
       Initializers.run(context, name, instance);
     } catch (BeansException e) {
@@ -158,6 +183,8 @@ final class Rebinding {
           "The initialization of the bean %s fails with %s."
               .formatted(name, NestedExceptionUtils.getMostSpecificCause(e).getClass().getName()),
           "Correct its properties in the store.");
+    } finally {
+      ObjectFields.restoreStatics(instance, live);
     }
   }
 
@@ -170,7 +197,11 @@ final class Rebinding {
     }
     try {
       Object instance = trials.instantiate(bean.getName());
-      return instance != live && instance.getClass() == live.getClass() ? instance : null;
+      if (instance == live || instance.getClass() != live.getClass()) {
+        return null;
+      }
+      ObjectFields.restoreStatics(instance, live);
+      return instance;
     } catch (BeansException e) {
       LOG.warn("The bean {} cannot be created again to try new values", bean.getName(), e);
       return null;

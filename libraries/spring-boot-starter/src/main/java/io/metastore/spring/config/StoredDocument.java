@@ -133,6 +133,10 @@ final class StoredDocument {
       }
       return text;
     } catch (IOException e) {
+      if (entry.keyText().endsWith(".properties")) {
+        // The encoding in which Boot reads such files.
+        return new String(entry.value().toByteArray(), StandardCharsets.ISO_8859_1);
+      }
       throw malformed(entry, "it is not text in UTF-8");
     }
   }

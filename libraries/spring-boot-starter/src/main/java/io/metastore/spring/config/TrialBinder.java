@@ -1,14 +1,18 @@
 package io.metastore.spring.config;
 
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindConstructorProvider;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -29,6 +33,7 @@ import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.PropertySources;
+import org.springframework.util.unit.DataSize;
 
 /** Boot's binder, over the property sources before or after a change. Used by one thread. */
 final class TrialBinder {
@@ -111,6 +116,34 @@ final class TrialBinder {
     } else {
       binder.bind(prefix, target, handler);
     }
+  }
+
+  /**
+   * Returns a handler with which a bean in use gets only the single values that have changed. It
+   * skips lists and maps, which the binder would fill under their readers, and new nested objects.
+   */
+  BindHandler changedValues(TrialBinder former, BindHandler parent) {
+    return new AbstractBindHandler(parent) {
+      @Override
+      @SuppressWarnings("NullAway") // null skips a property
+      public <T> Bindable<T> onStart(
+          ConfigurationPropertyName name, Bindable<T> part, BindContext context) {
+        if (input(name).equals(former.input(name))) {
+          return null;
+        }
+        Class<?> type = part.getType().toClass();
+        Object existing = part.getValue() == null ? null : part.getValue().get();
+        boolean inPlace =
+            BeanUtils.isSimpleValueType(type)
+                || type == Duration.class
+                || type == DataSize.class
+                || (existing != null
+                    && ObjectFields.areWritable(existing)
+                    && BindConstructorProvider.DEFAULT.getBindConstructor(part, true) == null
+                    && !(existing instanceof Map || existing instanceof Collection));
+        return inPlace ? super.onStart(name, part, context) : null;
+      }
+    };
   }
 
   /** Returns all that the binder can see below a prefix, in a form that can be compared. */

@@ -11,6 +11,7 @@ import io.metastore.core.mvcc.LeaseChange;
 import io.metastore.core.mvcc.LeaseRecord;
 import io.metastore.core.mvcc.LeaseTable;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.Chore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * TTL, or the time left by its {@link LeaseCountdowns}, and adds an election timeout, because the
  * previous leader may have answered renewals for that long. Before it revokes leases, it confirms
  * that it still leads.
+ *
+ * <p>A sealed cluster counts as one without a leader. It renews no lease, because a cluster that
+ * has replaced it may have ended that lease.
  *
  * <p>{@link #run}, or {@link #check} instead of it, belongs to one thread; all other methods are
  * thread-safe.
@@ -227,17 +231,18 @@ public final class LeaseExpirer {
   void check() throws InterruptedException {
     clock.beat();
     ConsensusStatus status = consensus.status();
-    if (status.hasLeader() && !held) {
+    StoreState state = state();
+    if (status.hasLeader() && !held && !state.isSealed()) {
       countdownClock.beat();
     }
     Leadership tracked = trackedLeadership;
     boolean wasMirror = mirror;
-    boolean isMirror = isMirror();
+    boolean isMirror = state.isMirror();
     if (wasMirror || isMirror) {
       countdowns.restart();
     }
     // This thread may see the end of a mirror before the apply thread tells of it.
-    boolean replaced = wasMirror && !isMirror;
+    boolean replaced = (wasMirror && !isMirror) || state.isSealed();
     if (timesReplaced) {
       timesReplaced = false;
       replaced = true;
@@ -251,7 +256,7 @@ public final class LeaseExpirer {
       }
     }
     mirror = isMirror;
-    if (status.isLeader() && trackedLeadership == null) {
+    if (status.isLeader() && trackedLeadership == null && !state.isSealed()) {
       beginLeadership(status.term());
     }
     Leadership current = currentLeadership;
@@ -265,10 +270,9 @@ public final class LeaseExpirer {
     }
   }
 
-  /** Returns true if another cluster, which this one mirrors, ends the leases. */
-  private boolean isMirror() {
+  private StoreState state() {
     try (PublishedView view = views.get()) {
-      return view.state().isMirror();
+      return view.state();
     }
   }
 
@@ -277,7 +281,8 @@ public final class LeaseExpirer {
   }
 
   private void beginLeadership(long term) throws InterruptedException {
-    if (!confirmLeadership()) {
+    // The entries of earlier terms may have a seal.
+    if (!confirmLeadership() || state().isSealed()) {
       return; // The next check tries again.
     }
     CheckpointQueue queue = new CheckpointQueue(checkpointNanos, clock.now());

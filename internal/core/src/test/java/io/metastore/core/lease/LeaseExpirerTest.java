@@ -6,8 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.core.member.StoredSeal;
 import io.metastore.core.message.LeaseKeepAliveResponse;
+import io.metastore.core.message.MemberCommand;
 import io.metastore.core.message.Proposal;
+import io.metastore.core.message.Seal;
+import io.metastore.core.message.SealChange;
+import io.metastore.core.mvcc.PublishedView;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -66,6 +71,29 @@ final class LeaseExpirerTest {
     assertTrue(rig.exists(1), "a lease gets its TTL and an election timeout after the hold");
     rig.pass(Duration.ofSeconds(1));
     assertFalse(rig.exists(1));
+  }
+
+  @Test
+  void aSealedClusterNeitherRenewsNorEndsLeases() throws Exception {
+    rig.grant(1, 5);
+    changeSeal(true);
+    CompletableFuture<LeaseKeepAliveResponse> renewal = rig.startKeepAlive(1);
+    rig.pass(Duration.ofSeconds(20));
+    assertFalse(renewal.isDone(), "a successor may have given the lease's lock to another client");
+    assertEquals(0, revokes());
+    changeSeal(false);
+    assertEquals(5, LeaseRig.soon(renewal).getTTL());
+  }
+
+  private void changeSeal(boolean sealed) throws InterruptedException {
+    SealChange.Builder change =
+        SealChange.newBuilder().setNext(Seal.newBuilder().setSealed(sealed));
+    try (PublishedView view = rig.stateMachine().acquire()) {
+      change.setExpected(StoredSeal.of(view.view()));
+    }
+    var command = Proposal.newBuilder().setMember(MemberCommand.newBuilder().setSeal(change));
+    var unused = LeaseRig.now(rig.consensus.propose(command.build(), LeaseRig.TIMEOUT));
+    rig.check();
   }
 
   @Test

@@ -76,7 +76,10 @@ final class BucketClient {
         return request.apply(sdk());
       } catch (AwsServiceException e) {
         boolean throttled =
-            e.isThrottlingException() || e.statusCode() == HttpStatusCode.SERVICE_UNAVAILABLE;
+            e.isThrottlingException()
+                || e.statusCode() == HttpStatusCode.SERVICE_UNAVAILABLE
+                // Another creation of the file is under way. Only a repetition shows its outcome.
+                || "ConditionalRequestConflict".equals(e.awsErrorDetails().errorCode());
         if (!throttled
             || System.nanoTime() - started > THROTTLING_MAX.toNanos()
             || !backoff.pause()) {

@@ -84,6 +84,14 @@ class BucketTargetTest {
   }
 
   @Test
+  void aCreationThatMeetsAnotherOneLearnsWhoHasWon() throws Exception {
+    FutureTask<String> created = start(() -> String.valueOf(target.create("file", new byte[1])));
+    answer("409 Conflict\n\n<Error><Code>ConditionalRequestConflict</Code></Error>");
+    answer("412 Precondition Failed\n\n<Error><Code>PreconditionFailed</Code></Error>");
+    assertEquals("false", created.get());
+  }
+
+  @Test
   void throttlingIsOutlastedWhenTheSdkHasGivenUp() throws Exception {
     FutureTask<String> read = start(this::read);
     for (int i = 0; i < 6; i++) {

@@ -57,7 +57,9 @@ final class EpochFiles implements EpochRules.Archive {
     byte[] content = read(file);
     byte[] epoch = Arrays.copyOf(content, Math.max(0, content.length - Long.BYTES));
     if (!Arrays.equals(content, withHash(epoch))) {
-      throw new IOException(file + " is damaged");
+      throw new IOException(
+          file
+              + " is damaged: delete its folder, and start all instances once without the automatic restore");
     }
     return Epoch.parseFrom(epoch);
   }

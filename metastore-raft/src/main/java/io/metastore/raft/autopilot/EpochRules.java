@@ -13,9 +13,10 @@ import java.util.Optional;
  *
  * <pre>
  *   epoch 1   A open      A's first leader
- *   epoch 2   A sealed    A has committed a seal at index 90, and archives its log up to there
- *   epoch 3   B open      B has restored that log. A has ended: its disks count as empty
- *   epoch 4   C open      C has restored the archive after a crash. B is fenced: its disks wait
+ *   epoch 2   A open      A is about to stop. A restore needs its log up to index 88
+ *   epoch 3   A sealed    A has committed a seal at index 90, and archives its log up to there
+ *   epoch 4   B open      B has restored that log. A has ended: its disks count as empty
+ *   epoch 5   C open      C has restored the archive after a crash. B is fenced: its disks wait
  * </pre>
  *
  * <p>Reads no clock, file or socket itself. A process may end between any two calls that it makes.
@@ -146,9 +147,9 @@ record EpochRules(Archive archive, long cluster) {
   /**
    * Ends the writes of a cluster whose majority stops. Returns the epoch for {@link #isWhole}.
    *
-   * <p>The reading comes first, so an outage leaves the cluster unsealed, and able to start without
-   * the archive. The seal is a new one even in a sealed cluster. That voids every end of a seal
-   * that is under way, and a later one must read an epoch that this reading has not seen.
+   * <p>An epoch comes first. So an archive that cannot be written leaves the cluster unsealed, and
+   * able to start without it. The seal is a new one even in a sealed cluster. That voids every end
+   * of a seal that is under way, and a later one must create an epoch that this step has not seen.
    */
   Epoch seal(Leader leader) throws IOException, InterruptedException {
     Seal seal = leader.seal();
@@ -156,12 +157,11 @@ record EpochRules(Archive archive, long cluster) {
     if (isReplaced(last, cluster)) {
       throw new IOException("another cluster has replaced this one");
     }
-    if (!leader.canSeal()) {
-      return create(following(leader, last, leader.lastWrite()));
+    if (!isExpendable(last, cluster)) {
+      last = create(following(leader, last, leader.lastWrite()));
     }
-    if (last.getNumber() == 0) {
-      // The seal must name an epoch, or an empty mount point would pass for the archive.
-      last = create(after(last));
+    if (!leader.canSeal()) {
+      return last;
     }
     leader.commit(seal, marked(seal, last).setSealed(true).build());
     return create(following(leader, last, leader.seal().getIndex()).setSealed(true));

@@ -210,14 +210,15 @@ final class Lifecycle {
         if (!outcome.isDone()) {
           closing.runNow("lease checkpoints", this::checkpointLeases);
         }
-        autopilot
-            .leave(outcome::isDone)
-            .ifPresent(
-                why ->
-                    closing.fail(
-                        "seal",
-                        new IOException(
-                            "the archive may lack the latest writes, so keep this disk: " + why)));
+        String unsaved = autopilot.leave(outcome::isDone);
+        if (!unsaved.isEmpty()) {
+          closing.runNow(
+              "seal",
+              () -> {
+                throw new IOException(
+                    "the archive may lack the latest writes, so keep this disk: " + unsaved);
+              });
+        }
       }
       Optional<Exception> failure = closing.run();
       LogLine.info(LOG)

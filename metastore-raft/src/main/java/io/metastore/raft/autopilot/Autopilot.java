@@ -324,19 +324,19 @@ public final class Autopilot {
    * @param failed returns true if the member cannot work any more
    * @return why the archive may lack writes that new instances would need; empty if it does not
    */
-  public Optional<String> leave(BooleanSupplier failed) {
+  public String leave(BooleanSupplier failed) {
     leaving = true;
     ready.completeExceptionally(MetastoreException.of(ErrorCode.STOPPED));
     try {
       if (isInstance() && !failed.getAsBoolean()) {
-        return Optional.of(awaitRelease(failed)).filter(unsaved -> !unsaved.isEmpty());
+        return awaitRelease(failed);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
       LOG.warn("this instance could not hand over its vote, and stops as a member", e);
     }
-    return Optional.empty();
+    return "";
   }
 
   private String awaitRelease(BooleanSupplier failed) throws InterruptedException {

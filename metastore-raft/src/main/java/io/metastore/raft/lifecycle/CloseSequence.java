@@ -73,16 +73,6 @@ public final class CloseSequence {
     run(new Step(part, () -> runForked(part, action)));
   }
 
-  /** Records the failure of a step that has run outside the sequence. */
-  public void fail(String part, Exception failure) {
-    run(
-        new Step(
-            part,
-            () -> {
-              throw failure;
-            }));
-  }
-
   private void cancel(String part, TaskScope scope) {
     scope.cancel();
     awaitEnd(part, scope);

@@ -4,6 +4,7 @@ import io.metastore.api.AutoCluster;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.Epoch;
 import io.metastore.core.message.InstanceState;
+import io.metastore.core.mvcc.StoreState;
 import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.NextStep;
 import io.metastore.raft.transport.LocalPeer;
@@ -195,7 +196,10 @@ final class Lookout {
           return restart(
               NextStep.START, "starts again, because a recovery has replaced its cluster");
         }
+        // A leader without the automatic restore ends a seal, but creates no epoch.
+        StoreState store = own.views().state();
         if (EpochRules.isExpendable(last, self.getCluster())
+            && (store.isSealed() || store.appliedIndex() < last.getNeededIndex())
             && new StartPolicy(self, false, Duration.ZERO, settings, found).mayYield()) {
           archive.requireRestorable();
           return restart(NextStep.YIELD, "starts again to recover the cluster from the archive");

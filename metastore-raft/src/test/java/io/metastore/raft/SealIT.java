@@ -2,12 +2,14 @@ package io.metastore.raft;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.metastore.api.AutoCluster;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.MetastoreException;
@@ -16,8 +18,11 @@ import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.location.Location;
+import io.metastore.backup.snapshot.SnapshotFile;
 import io.metastore.core.message.PutRequest;
+import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.directory.SetAside;
+import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.ratis.file.SealedFile;
 import io.metastore.testkit.Await;
 import java.io.IOException;
@@ -31,6 +36,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -65,13 +71,17 @@ final class SealIT {
             .withReplaceAfter(all.settings.replaceAfter())
             .withStartTimeout(all.settings.startTimeout())
             .withMinVoters(3);
+    restoreAutomatically();
+    all.start("a", "b", "c");
+    all.awaitMembers(3, 0);
+  }
+
+  private void restoreAutomatically() {
     BackupPlan plan =
         BackupPlan.archive(archive.toUri())
             .withLogInterval(Duration.ofSeconds(1))
             .restoringLostCluster();
     all.adjustment = setup -> setup.backingUp(plan);
-    all.start("a", "b", "c");
-    all.awaitMembers(3, 0);
   }
 
   private long put(String name, String key) {
@@ -256,7 +266,7 @@ final class SealIT {
   @Test
   void anOutageFailsAStopButKeepsNoClusterDown() throws Exception {
     found(3);
-    Files.move(archive, temp.resolve("away"));
+    Path away = Files.move(archive, temp.resolve("away"));
     put("a", "kept");
     Await.until("the report", () -> all.names().stream().anyMatch(this::reportsAnObstacle));
     assertThrows(ExecutionException.class, () -> all.stop(all.names()));
@@ -265,6 +275,8 @@ final class SealIT {
 
     put("a", "later");
     assertAllHave("kept");
+    // The last stop needs the archive.
+    Files.move(away, archive);
   }
 
   private boolean reportsAnObstacle(String name) {
@@ -314,6 +326,52 @@ final class SealIT {
     assertStartFails("a recovery has replaced its cluster", "a", "b");
     Files.move(archive, temp.resolve("away"));
     assertStartFails("a recovery has replaced its cluster", "a", "b");
+  }
+
+  @Test
+  void aSealThatHasEndedWithoutTheSettingReplacesNoDisk() throws Exception {
+    found(3);
+    all.stop(all.names());
+    UnaryOperator<EmbeddedSetup> restoring = all.adjustment;
+    all.adjustment = setup -> setup;
+    all.start("a", "b", "c");
+    put("c", "late");
+    all.crash(all.names());
+
+    all.adjustment = restoring;
+    assertStartFails("the cluster has no leader", "c", "d", "e");
+
+    assertFalse(SetAside.wasUsed(temp.resolve("c")));
+  }
+
+  @Test
+  void oneBackupCanBeRestoredByHandTwice() throws Exception {
+    all.settings =
+        AutoCluster.of("test", all.settings.addresses().subList(0, 1))
+            .withFounders(1)
+            .withStartTimeout(all.settings.startTimeout());
+    all.start("lost");
+    put("lost", "saved");
+    Path snapshot = temp.resolve("snapshot");
+    all.store("lost").admin().saveSnapshot(snapshot);
+    all.stop(all.names());
+    restoreAutomatically();
+
+    for (String name : List.of("first", "second")) {
+      // As by the command, which gives each restore of one backup the same ids.
+      NodeOptions options = Nodes.options(temp.resolve(name), "rocksdb");
+      try (SnapshotFile file = SnapshotFile.open(snapshot, true)) {
+        var unused =
+            MemberRestore.of(options, options.cluster()).run(file.contents(), MemberRestore.JUMP);
+      }
+      all.start(name);
+      put(name, name);
+      all.stop(all.names());
+
+      all.start("after-" + name);
+      assertEquals(Set.of("saved", name), Set.copyOf(Nodes.keys(all.node("after-" + name))));
+      all.stop(all.names());
+    }
   }
 
   @Test

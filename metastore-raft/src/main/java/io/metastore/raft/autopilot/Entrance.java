@@ -27,6 +27,7 @@ import io.metastore.raft.options.NextStep;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.options.StartException;
+import io.metastore.raft.ratis.offline.FoundingLog;
 import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerListener;
@@ -148,7 +149,7 @@ public final class Entrance {
     // A restored cluster that never runs must not run later, in an outage that hides its successor.
     if (place.isPresent() && !self.getRestored().equals(StartPolicy.AUTOMATIC)) {
       recovery.confirm();
-      moveIn(self, stored, place.get());
+      return Optional.of(moveIn(self, stored, place.get()));
     }
     return place;
   }
@@ -183,18 +184,28 @@ public final class Entrance {
     return MemberIdentity.stored(options);
   }
 
-  private void moveIn(
-      InstanceState self, DataDirectory.@Nullable Identity stored, DataDirectory.Identity place)
+  private DataDirectory.Identity moveIn(
+      InstanceState self, DataDirectory.@Nullable Identity stored, DataDirectory.Identity found)
       throws IOException, StartException {
+    DataDirectory.Identity place = found;
     if (stored != null && !place.equals(stored)) {
       new Copies(options).passOn(stored, place);
-      if (StartPolicy.isRestored(self)) {
-        ClusterNote.RESTORED.write(path, place.clusterId(), self.getRestored());
+    } else if (StartPolicy.isRestored(self)) {
+      // All restores of one backup have one id, and the epochs may know an earlier one as replaced.
+      place =
+          new DataDirectory.Identity(
+              newId, found.memberId(), found.name(), found.storage(), found.founders(), false);
+      try (DataDirectory directory = DataDirectory.open(path, options.member().log(), found)) {
+        FoundingLog.move(directory, place);
       }
+    }
+    if (StartPolicy.isRestored(self)) {
+      ClusterNote.RESTORED.write(path, place.clusterId(), self.getRestored());
     }
     if (self.getNewcomer() && place.founders().isEmpty()) {
       Copies.markNewcomer(ClosedFolders.createNamed(path), place);
     }
+    return place;
   }
 
   /** Returns the hash of the backup in a restored directory on which no cluster has run yet. */

@@ -30,7 +30,7 @@ public final class NewLog {
    */
   public static void create(Path member, List<LogEntryProto> entries) throws IOException {
     LogEntryProto configuration = entries.getFirst();
-    create(member, RaftStorageMetadata.valueOf(configuration.getTerm(), null));
+    create(member, RaftStorageMetadata.valueOf(entries.getLast().getTerm(), null));
     Path folder = member.resolve(LogFiles.CURRENT);
     LogSegmentFile.create(folder, entries);
     // Forces the folder, too.

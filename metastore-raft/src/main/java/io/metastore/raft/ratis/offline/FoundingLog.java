@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis.offline;
 
+import io.metastore.api.file.FileTrees;
 import io.metastore.core.apply.EntryCodec;
 import io.metastore.core.apply.EntryGroup;
 import io.metastore.core.message.MemberCommand;
@@ -13,6 +14,7 @@ import io.metastore.raft.ratis.peer.RatisIds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -68,6 +70,21 @@ public final class FoundingLog {
     Path log = LogFiles.folder(directory.log(), identity.clusterId());
     NewLog.create(
         log, List.of(configuration(identity, index, term), removal(identity, index + 1, term)));
+  }
+
+  /**
+   * Gives a restored directory to a cluster with another id, durably.
+   *
+   * @param directory directory of an only founder, which has committed nothing
+   */
+  public static void move(DataDirectory directory, DataDirectory.Identity identity)
+      throws IOException, StartException {
+    Path old = LogFiles.folder(directory.log(), directory.identity().clusterId());
+    List<LogEntryProto> entries = new ArrayList<>();
+    LogFiles.read(old).forEach(0, Long.MAX_VALUE, entries::add);
+    NewLog.create(LogFiles.folder(directory.log(), identity.clusterId()), entries);
+    directory.moveTo(identity);
+    FileTrees.delete(old);
   }
 
   private static LogEntryProto configuration(

@@ -211,7 +211,8 @@ final class ArchiveRecovery {
       }
       epochs.requireExclusive();
     }
-    if (!EpochRules.isWhole(last, found.map(Choice.Chosen::chosen).map(EpochFiles::dataOf))) {
+    if (!EpochRules.isWhole(
+        last, found.map(Choice.Chosen::chosen).map(EpochFiles::dataOf).orElse(null))) {
       throw new IOException(
           "it lacks writes from before the last orderly stop. Start the instances that have them, or restore a backup by hand");
     }

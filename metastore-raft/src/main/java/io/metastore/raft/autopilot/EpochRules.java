@@ -5,6 +5,7 @@ import io.metastore.core.message.Seal;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The steps by which one cluster at a time may write, among those that share an archive (ADR 111).
@@ -68,16 +69,14 @@ record EpochRules(Archive archive, long cluster) {
   }
 
   /** Returns true if some data have every write up to the last orderly stop. */
-  static boolean isWhole(Epoch last, Optional<Data> newest) {
+  static boolean isWhole(Epoch last, @Nullable Data newest) {
     long needed = last.getNeededCluster();
-    return needed == 0
-        || newest
-            .filter(
-                data ->
-                    data.cluster() == needed
-                        ? data.index() >= last.getNeededIndex()
-                        : data.ancestors().contains(needed))
-            .isPresent();
+    if (needed == 0 || newest == null) {
+      return needed == 0;
+    }
+    return newest.cluster() == needed
+        ? newest.index() >= last.getNeededIndex()
+        : newest.ancestors().contains(needed);
   }
 
   /** Defeats each restore that is under way after a crash. Returns the epoch that it has found. */

@@ -152,7 +152,7 @@ final class Sealer implements EpochRules.Leader {
       sealed = needs;
       archiver.hurry();
       TaskScope.pause(Math.clamp(waited / 4, PAUSE_MIN.toNanos(), PAUSE_MAX.toNanos()));
-      if (EpochRules.isWhole(needs, archive.epochs().newest())) {
+      if (EpochRules.isWhole(needs, archive.epochs().newest().orElse(null))) {
         log(
             needs.getSealed() ? LogLine.info(LOG) : LogLine.warn(LOG),
             needs.getSealed()

@@ -32,7 +32,7 @@ final class EpochRulesTest implements EpochRules.Archive, EpochRules.Leader {
   void successorsWaitIfTheLeaderIsKilledRightAfterItsSeal() {
     killedAfterCommit = true;
     assertThrows(IOException.class, () -> rules.seal(this));
-    assertFalse(EpochRules.isWhole(last, newest()));
+    assertFalse(EpochRules.isWhole(last, newest().orElseThrow()));
   }
 
   @Override

@@ -123,7 +123,7 @@ final class ModelLeader implements EpochRules.Leader {
     Epoch needs = sealed == null ? rules.seal(this) : sealed;
     sealed = needs;
     worked = archive.takesUploadsOf(pod) ? site.now : worked;
-    return EpochRules.isWhole(needs, rules.archive().newest());
+    return EpochRules.isWhole(needs, rules.archive().newest().orElse(null));
   }
 
   @Override

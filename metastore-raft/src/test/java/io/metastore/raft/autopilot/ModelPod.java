@@ -329,7 +329,7 @@ final class ModelPod {
     Epoch last = seen.last();
     Optional<EpochRules.Data> newest = seen.newest();
     return newest
-        .filter(data -> archive.isSilent() && EpochRules.isWhole(last, newest))
+        .filter(data -> archive.isSilent() && EpochRules.isWhole(last, data))
         .map(data -> Map.entry(last, data));
   }
 

@@ -10,6 +10,7 @@ public final class TestThread {
 
   /** Starts a task on a thread of its own, which does not keep the process from ending. */
   public static Thread start(Runnable task) {
+    // A virtual thread that computes would hold up those of a server in the same process.
     return Thread.ofPlatform().daemon().start(task);
   }
 }

@@ -292,7 +292,6 @@ final class UnusualBeansIT {
   @Configuration
   static class WithInitMethod {
     @Bean(initMethod = "toString")
-    @ConfigurationProperties("app")
     Indirect indirect() {
       return new Indirect();
     }

@@ -23,14 +23,18 @@ import io.metastore.core.message.PutRequest;
 import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.directory.SetAside;
 import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.ratis.file.SealedFile;
 import io.metastore.testkit.Await;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -342,6 +346,21 @@ final class SealIT {
     assertStartFails("the cluster has no leader", "c", "d", "e");
 
     assertFalse(SetAside.wasUsed(temp.resolve("c")));
+  }
+
+  @Test
+  void aFixedListEndsTheSeal() throws Exception {
+    found(3);
+    put("a", "kept");
+    Map<String, URI> list = new TreeMap<>();
+    all.names()
+        .forEach(name -> list.put(name, PeerUrls.url(all.settings.addresses().get(list.size()))));
+    all.stop(all.names());
+
+    list.keySet().forEach(name -> all.openListed(name, list));
+
+    put("a", "later");
+    assertAllHave("kept");
   }
 
   @Test

@@ -51,6 +51,8 @@ public final class Flusher {
   // Never goes back.
   private final AtomicReference<StoreState> flushed;
   private volatile long lastFlushNanos;
+  // Belongs to the apply loop.
+  private boolean sealed;
 
   /** Creates a flusher without starting it. */
   public Flusher(StorageEngine engine, PublishedViews views) {
@@ -58,6 +60,7 @@ public final class Flusher {
     this.views = views;
     // The contents of a newly opened engine came from its disk.
     this.flushed = new AtomicReference<>(views.state());
+    this.sealed = views.state().isSealed();
   }
 
   /**
@@ -105,6 +108,12 @@ public final class Flusher {
     long unflushed = unflushedBytes.addAndGet(added);
     // Only the drain that passes the limit requests a flush, which covers those that follow.
     if (unflushed >= FLUSH_BYTES && unflushed - added < FLUSH_BYTES) {
+      request();
+    }
+    // After a crash, a store that still looks sealed would give way to a restore of the archive.
+    boolean wasSealed = sealed;
+    sealed = views.state().isSealed();
+    if (wasSealed && !sealed) {
       request();
     }
   }

@@ -105,7 +105,7 @@ public final class NodeStorage {
     return true;
   }
 
-  /** Removes the log of the cluster that this member has left as the last one; see SoleMember. */
+  /** Removes the logs under other cluster ids, which a change of that id may have left. */
   private static void removeOtherLogs(Path current) throws IOException {
     try (Stream<Path> logs = Files.list(current.getParent())) {
       for (Path log : logs.toList()) {

@@ -3,6 +3,7 @@ package io.metastore.raft.apply;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageException;
@@ -11,6 +12,11 @@ import io.metastore.core.apply.Commit;
 import io.metastore.core.apply.EntryCodec;
 import io.metastore.core.apply.LocalProposals;
 import io.metastore.core.apply.StateMachine;
+import io.metastore.core.member.StoredSeal;
+import io.metastore.core.message.MemberCommand;
+import io.metastore.core.message.Proposal;
+import io.metastore.core.message.Seal;
+import io.metastore.core.message.SealChange;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.HookedProvider;
 import io.metastore.testkit.storage.TestThreads;
@@ -59,7 +65,7 @@ final class FlusherTest {
     engine.close();
   }
 
-  private void apply(int index) {
+  private void apply(int index, Proposal... proposals) {
     machine.apply(
         List.of(
             new Commit(
@@ -67,7 +73,7 @@ final class FlusherTest {
                 1,
                 List.of(
                     ByteBuffer.wrap(
-                        EntryCodec.encode(new EntryCodec.Header(1, index), List.of()))))));
+                        EntryCodec.encode(new EntryCodec.Header(1, index), List.of(proposals)))))));
   }
 
   @Test
@@ -84,6 +90,24 @@ final class FlusherTest {
     flusher.applied(0, Flusher.FLUSH_BYTES);
     TestThreads.await("the log is purged again", () -> purges.get() == 2);
     assertEquals(2, flusher.flushed().appliedIndex());
+  }
+
+  @Test
+  void theEndOfASealIsFlushedAtOnce() throws Exception {
+    flusher.start(scope, index -> purges.incrementAndGet());
+    changeSeal(1, Seal.newBuilder().setSealed(true));
+    assertTrue(machine.state().isSealed());
+
+    changeSeal(2, Seal.newBuilder());
+
+    TestThreads.await("the flush", () -> flusher.flushed().appliedIndex() == 2);
+  }
+
+  private void changeSeal(int index, Seal.Builder next) {
+    var change = SealChange.newBuilder().setExpected(machine.query(StoredSeal::of)).setNext(next);
+    apply(
+        index, Proposal.newBuilder().setMember(MemberCommand.newBuilder().setSeal(change)).build());
+    flusher.applied(1, 1);
   }
 
   @RepeatedTest(100)

@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 enum ClockFault implements FaultRun.Trouble {
   /**
    * The leader's clock jumps by hours, forward and back, and then stands still. It must have no
-   * effect, because elections, read leases and leases use the monotonic clock, and the times of
-   * revisions follow the majority.
+   * effect, because elections and leases use the monotonic clock, and the times of revisions follow
+   * the majority.
    */
   CLOCK_JUMPS {
     @Override

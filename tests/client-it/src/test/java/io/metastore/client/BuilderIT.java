@@ -20,7 +20,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
-import java.lang.reflect.Method;
+import java.lang.reflect.Field;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -184,9 +184,11 @@ final class BuilderIT {
   }
 
   private static EmbeddedSetup byDefault(EmbeddedSetup setup, Duration period) throws Exception {
-    Method shorter = EmbeddedSetup.class.getDeclaredMethod("keepingByDefault", Duration.class);
-    shorter.setAccessible(true);
-    return (EmbeddedSetup) shorter.invoke(setup, period);
+    EmbeddedSetup shorter = setup.keepingHistory(period);
+    Field mark = shorter.options().getClass().getDeclaredField("defaultHistory");
+    mark.setAccessible(true);
+    mark.set(shorter.options(), true);
+    return shorter;
   }
 
   @Test

@@ -307,6 +307,7 @@ public final class MemberFiles {
   static void remove(Path directory, boolean created, LockFile lock) throws IOException {
     removeData(directory);
     Files.deleteIfExists(directory.resolve(LAST_RUN));
+    ClusterNote.HISTORY.delete(directory);
     Files.deleteIfExists(directory.resolve(RestoredDirectory.MARKER));
     lock.delete();
     if (created && StoreFolders.entries(directory).isEmpty()) {

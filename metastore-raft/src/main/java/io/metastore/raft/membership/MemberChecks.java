@@ -183,7 +183,7 @@ final class MemberChecks {
       case BOOTSTRAP, UPDATE, PUBLISH -> {}
       // The last member of a cluster writes SOLE into its log itself; see UpgradeFacade for
       // VERSION.
-      case SOLE, VERSION, PEER_KEY, KEY_HOLDER, CHANGE_NOT_SET ->
+      case SOLE, VERSION, PEER_KEY, KEY_HOLDER, SEAL, CHANGE_NOT_SET ->
           throw MetastoreException.of(ErrorCode.NOT_CAPABLE);
     }
   }

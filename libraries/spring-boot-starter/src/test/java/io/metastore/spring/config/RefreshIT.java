@@ -39,8 +39,7 @@ final class RefreshIT {
     private final Map<String, Integer> prices = new ConcurrentHashMap<>();
     private volatile String title = "default";
 
-    @Min(1)
-    private volatile int size = 1;
+    @Min(1) private volatile int size = 1;
 
     Map<String, Integer> getPrices() {
       return prices;

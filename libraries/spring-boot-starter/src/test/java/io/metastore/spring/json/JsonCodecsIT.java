@@ -41,7 +41,7 @@ final class JsonCodecsIT {
       assertEquals(List.of(job), queues.get("1").orElseThrow());
 
       store.put("jobs/2", "{");
-      String refusal = assertThrows(RefusedException.class, () -> jobs.get("2")).getMessage();
+      String refusal = assertThrows(RefusedException.class, () -> jobs.get("2")).toString();
       assertTrue(refusal.contains("jobs/2"), refusal);
     }
   }

@@ -5,6 +5,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log"
 	"math/rand/v2"
@@ -16,8 +17,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	etcd "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/client/v3/concurrency"
+	"go.uber.org/zap"
 )
 
 // A load is transfers among some of its accounts. With together, one request reads these accounts.
@@ -60,7 +63,7 @@ func (l load) transfer(client *etcd.Client, prefix string) {
 	if l.together {
 		options = append(options, concurrency.WithPrefetch(keys...))
 	}
-	must(concurrency.NewSTM(client, func(stm concurrency.STM) error {
+	move := func(stm concurrency.STM) error {
 		for i, key := range keys {
 			change := 1
 			if i == 0 {
@@ -69,7 +72,15 @@ func (l load) transfer(client *etcd.Client, prefix string) {
 			stm.Put(key, strconv.Itoa(balance(stm.Get(key))+change))
 		}
 		return nil
-	}, options...))
+	}
+	// The STM sends its later reads to any member, which may not have reached the revision of the first read.
+	for {
+		result, err := concurrency.NewSTM(client, move, options...)
+		if !errors.Is(err, rpctypes.ErrFutureRev) {
+			must(result, err)
+			return
+		}
+	}
 }
 
 func (l load) rate(client *etcd.Client, prefix string, clients int, length time.Duration) float64 {
@@ -97,7 +108,7 @@ func (l load) rate(client *etcd.Client, prefix string, clients int, length time.
 }
 
 func main() {
-	client := must(etcd.New(etcd.Config{Endpoints: strings.Split(os.Args[1], ",")}))
+	client := must(etcd.New(etcd.Config{Endpoints: strings.Split(os.Args[1], ","), Logger: zap.NewNop()}))
 	clients := must(strconv.Atoi(os.Args[2]))
 	warmUp, measured := must(time.ParseDuration(os.Args[3]+"s")), must(time.ParseDuration(os.Args[4]+"s"))
 	loads[os.Args[5]].rate(client, "/warm-up/", clients, warmUp)

@@ -78,7 +78,7 @@ module io.metastore.api {
       io.metastore.spring,
       io.metastore.vertx;
   exports io.metastore.api.storage;
-  exports io.metastore.api.target to
+  exports io.metastore.api.destination to
       io.metastore.app,
       io.metastore.backup,
       io.metastore.core,

@@ -39,5 +39,5 @@ module io.metastore.backup {
       io.metastore.raft,
       io.metastore.tools;
 
-  uses io.metastore.api.target.BackupTargetProvider;
+  uses io.metastore.api.destination.BackupTargetProvider;
 }

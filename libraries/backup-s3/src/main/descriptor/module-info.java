@@ -8,7 +8,7 @@ open module io.metastore.s3 {
   requires java.xml;
   requires org.slf4j;
 
-  provides io.metastore.api.target.BackupTargetProvider with
+  provides io.metastore.api.destination.BackupTargetProvider with
       io.metastore.s3.BucketProvider;
 
   // The SDK's client for STS finds its HTTP client in this way.

@@ -10,7 +10,7 @@ module io.metastore.embedded {
   requires org.slf4j;
   requires static jdk.jfr;
 
-  uses io.metastore.api.target.BackupTargetProvider;
+  uses io.metastore.api.destination.BackupTargetProvider;
   uses io.metastore.api.storage.StorageEngineProvider;
   uses io.metastore.embedded.shaded.io.grpc.LoadBalancerProvider;
   uses io.metastore.embedded.shaded.io.grpc.ManagedChannelProvider;

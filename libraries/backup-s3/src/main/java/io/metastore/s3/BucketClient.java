@@ -1,7 +1,7 @@
 package io.metastore.s3;
 
+import io.metastore.api.destination.ColdFileException;
 import io.metastore.api.host.Backoff;
-import io.metastore.api.target.ColdFileException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.UnknownHostException;

@@ -1,7 +1,7 @@
 package io.metastore.s3;
 
-import io.metastore.api.target.BackupTarget;
-import io.metastore.api.target.BackupTargetProvider;
+import io.metastore.api.destination.BackupTarget;
+import io.metastore.api.destination.BackupTargetProvider;
 import java.net.URI;
 
 /** Opens addresses of the form {@code s3://bucket/prefix?option=value&option=value}. */

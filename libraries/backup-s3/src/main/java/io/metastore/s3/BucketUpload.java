@@ -1,6 +1,6 @@
 package io.metastore.s3;
 
-import io.metastore.api.target.BackupTarget;
+import io.metastore.api.destination.BackupTarget;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.api.target.BackupTarget;
+import io.metastore.api.destination.BackupTarget;
 import io.metastore.support.TestThread;
 import io.metastore.support.bucket.S3Server;
 import io.metastore.testkit.Await;

@@ -1,7 +1,7 @@
 package io.metastore.raft.archive;
 
 import io.metastore.api.backup.BackupPlan;
-import io.metastore.api.target.ColdFileException;
+import io.metastore.api.destination.ColdFileException;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveReader;
 import io.metastore.backup.archive.ArchiveSeries;

@@ -1,6 +1,6 @@
 package io.metastore.raft.archive;
 
-import io.metastore.api.target.BackupTarget;
+import io.metastore.api.destination.BackupTarget;
 import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveReader;
 import io.metastore.backup.archive.ArchiveSeries;

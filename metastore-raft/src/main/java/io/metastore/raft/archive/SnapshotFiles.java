@@ -1,7 +1,7 @@
 package io.metastore.raft.archive;
 
 import io.metastore.api.backup.BackupPlan;
-import io.metastore.api.target.BackupTarget;
+import io.metastore.api.destination.BackupTarget;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.location.Location;
 import io.metastore.core.consensus.NodeMetrics;

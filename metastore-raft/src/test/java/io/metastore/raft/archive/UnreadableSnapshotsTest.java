@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.backup.BackupPlan;
+import io.metastore.api.destination.BackupTarget;
+import io.metastore.api.destination.ColdFileException;
 import io.metastore.api.storage.StorageException;
-import io.metastore.api.target.BackupTarget;
-import io.metastore.api.target.ColdFileException;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.SeriesRetention;
 import io.metastore.backup.archive.SeriesSnapshots;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.api.target.BackupTarget;
+import io.metastore.api.destination.BackupTarget;
 import io.metastore.backup.location.Location;
 import io.metastore.core.message.Epoch;
 import java.io.IOException;

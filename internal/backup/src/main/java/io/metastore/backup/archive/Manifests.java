@@ -3,7 +3,7 @@ package io.metastore.backup.archive;
 import static java.util.Comparator.comparingLong;
 import static java.util.function.BinaryOperator.maxBy;
 
-import io.metastore.api.target.ColdFileException;
+import io.metastore.api.destination.ColdFileException;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.file.LogPiece;
 import io.metastore.backup.location.Location;

@@ -1,6 +1,6 @@
 package io.metastore.backup.archive;
 
-import io.metastore.api.target.ColdFileException;
+import io.metastore.api.destination.ColdFileException;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveSeries.Coverage;
 import io.metastore.backup.file.LogPiece;

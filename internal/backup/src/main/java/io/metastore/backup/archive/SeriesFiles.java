@@ -1,7 +1,7 @@
 package io.metastore.backup.archive;
 
-import io.metastore.api.target.BackupTarget;
-import io.metastore.api.target.ColdFileException;
+import io.metastore.api.destination.BackupTarget;
+import io.metastore.api.destination.ColdFileException;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.file.FileCopier;

@@ -1,7 +1,7 @@
 package io.metastore.backup.archive;
 
 import com.google.protobuf.ByteString;
-import io.metastore.api.target.BackupTarget;
+import io.metastore.api.destination.BackupTarget;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.BackupSource;
 import io.metastore.backup.ContentHash;

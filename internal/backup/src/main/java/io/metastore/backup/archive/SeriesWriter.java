@@ -1,8 +1,8 @@
 package io.metastore.backup.archive;
 
 import com.google.protobuf.ByteString;
+import io.metastore.api.destination.BackupTarget;
 import io.metastore.api.file.PrivateFiles;
-import io.metastore.api.target.BackupTarget;
 import io.metastore.backup.ContentHash;
 import io.metastore.backup.file.LogPiece;
 import io.metastore.backup.location.Location;

@@ -1,6 +1,6 @@
 package io.metastore.backup.file;
 
-import io.metastore.api.target.ColdFileException;
+import io.metastore.api.destination.ColdFileException;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.checkpoint.CheckpointFolder;
 import io.metastore.backup.location.Location;

@@ -1,10 +1,10 @@
 package io.metastore.backup.location;
 
+import io.metastore.api.destination.BackupTarget;
 import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.file.DurableFiles;
 import io.metastore.api.file.PrivateFiles;
 import io.metastore.api.file.UnixFile;
-import io.metastore.api.target.BackupTarget;
 import io.metastore.backup.DiskRoom;
 import io.metastore.protocol.file.SteadyStream;
 import java.io.BufferedOutputStream;

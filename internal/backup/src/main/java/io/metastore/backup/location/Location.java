@@ -1,8 +1,8 @@
 package io.metastore.backup.location;
 
+import io.metastore.api.destination.BackupTarget;
+import io.metastore.api.destination.BackupTargetProvider;
 import io.metastore.api.file.DurableFiles;
-import io.metastore.api.target.BackupTarget;
-import io.metastore.api.target.BackupTargetProvider;
 import io.metastore.backup.DiskRoom;
 import java.io.IOException;
 import java.io.InputStream;

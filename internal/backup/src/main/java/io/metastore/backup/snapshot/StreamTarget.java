@@ -1,6 +1,6 @@
 package io.metastore.backup.snapshot;
 
-import io.metastore.api.target.BackupTarget;
+import io.metastore.api.destination.BackupTarget;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.metastore.backup.archive;
 
-import io.metastore.api.target.BackupTarget;
-import io.metastore.api.target.ColdFileException;
+import io.metastore.api.destination.BackupTarget;
+import io.metastore.api.destination.ColdFileException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

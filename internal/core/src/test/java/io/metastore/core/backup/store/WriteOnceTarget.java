@@ -2,7 +2,7 @@ package io.metastore.core.backup.store;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.metastore.api.target.BackupTarget;
+import io.metastore.api.destination.BackupTarget;
 import io.metastore.backup.archive.ArchiveSeries;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,4 +1,4 @@
-package io.metastore.api.target;
+package io.metastore.api.destination;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -17,7 +17,7 @@ final class SecondRocksDb {
   private static final Logger LOG = LoggerFactory.getLogger(SecondRocksDb.class);
 
   /** The version in the root pom. If the two differ, every test of this engine fails. */
-  private static final String VERSION = "11.8.1";
+  private static final String VERSION = "11.14.0";
 
   private static final String CLASS_FILE = "org/rocksdb/RocksDB.class";
 

@@ -66,7 +66,7 @@ final class PluginLibrariesIT {
   @Test
   void copyOfTheServersRocksDbWorksBesideIt() throws Exception {
     // The version in the root pom.
-    String library = "org.rocksdb:rocksdbjni:11.8.1";
+    String library = "org.rocksdb:rocksdbjni:11.14.0";
     assertWorks(trial("same-rocksdb", "rocksdb", library), "with-rocksdb", "");
   }
 

@@ -136,6 +136,11 @@ public final class KeyRecord {
     return lease;
   }
 
+  /** Returns the size of the value as clients see it. The record must have been read whole. */
+  public int valueLength() {
+    return encoded.length - valueOffset;
+  }
+
   /** Returns the value, which shares the array of the record. */
   public ByteString value() {
     return UnsafeByteOperations.unsafeWrap(encoded, valueOffset, encoded.length - valueOffset);

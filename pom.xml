@@ -186,6 +186,11 @@
         <version>0.10.2</version>
       </dependency>
       <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>1.17.1</version>
+      </dependency>
+      <dependency>
         <groupId>org.bitbucket.b_c</groupId>
         <artifactId>jose4j</artifactId>
         <version>0.9.7</version>
@@ -387,6 +392,10 @@
                     <shadedPattern>${relocation.package}.io.prometheus</shadedPattern>
                   </relocation>
                   <relocation>
+                    <pattern>net.jpountz</pattern>
+                    <shadedPattern>${relocation.package}.net.jpountz</shadedPattern>
+                  </relocation>
+                  <relocation>
                     <pattern>org.apache.ratis</pattern>
                     <shadedPattern>${relocation.package}.org.apache.ratis</shadedPattern>
                   </relocation>
@@ -431,6 +440,7 @@
                       <include>**/com/google/protobuf/*Full</include>
                       <include>**/com/google/protobuf/DescriptorMessageInfoFactory</include>
                       <include>**/com/google/protobuf/UnknownFieldSetSchema</include>
+                      <include>net/jpountz/lz4/LZ4*JavaSafe*</include>
                       <include>org/apache/ratis/client/**</include>
                       <include>org/apache/ratis/metrics/**</include>
                       <include>org/apache/ratis/server/**</include>
@@ -438,6 +448,7 @@
                     <excludes>
                       <exclude>module-info.class</exclude>
                       <exclude>**/*.proto</exclude>
+                      <exclude>**/liblz4-java.*</exclude>
                       <exclude>META-INF/*.RSA</exclude>
                       <exclude>META-INF/*.SF</exclude>
                       <exclude>META-INF/DEPENDENCIES</exclude>

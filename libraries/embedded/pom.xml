@@ -123,6 +123,7 @@
                   <include>io.metastore:metastore-ratis</include>
                   <include>io.metastore:metastore-tools</include>
                   <include>at.favre.lib</include>
+                  <include>at.yawk.lz4</include>
                   <include>com.fasterxml.jackson.core</include>
                   <include>com.google.guava:failureaccess</include>
                   <include>com.google.guava:guava</include>

@@ -10,6 +10,7 @@ module io.metastore.core {
   requires transitive io.metastore.protocol;
   requires io.metastore.backup;
   requires static org.jspecify;
+  requires org.lz4.java;
   requires org.slf4j;
 
   exports io.metastore.core to
@@ -61,6 +62,8 @@ module io.metastore.core {
       io.metastore.raft;
   exports io.metastore.core.txn to
       io.metastore.app,
+      io.metastore.raft;
+  exports io.metastore.core.value to
       io.metastore.raft;
   exports io.metastore.core.version to
       io.metastore.app,

@@ -45,6 +45,10 @@ import io.metastore.core.message.OriginsRequest;
 import io.metastore.core.message.OriginsResponse;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
+import io.metastore.core.message.QuotaListRequest;
+import io.metastore.core.message.QuotaRemoveRequest;
+import io.metastore.core.message.QuotaResponse;
+import io.metastore.core.message.QuotaSetRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.RevisionAtRequest;
@@ -180,6 +184,18 @@ public final class Call<Q extends Message, R extends Message> {
   /** Returns the revision that the store had at a time. Linearizable. */
   public static final Call<RevisionAtRequest, RevisionAtResponse> REVISION_AT =
       own("Overview/RevisionAt", RevisionAtResponse.getDefaultInstance());
+
+  /** Sets the quota of a prefix. */
+  public static final Call<QuotaSetRequest, QuotaResponse> QUOTA_SET =
+      own("Quotas/Set", QuotaResponse.getDefaultInstance());
+
+  /** Removes the quota of a prefix, if it has one. */
+  public static final Call<QuotaRemoveRequest, QuotaResponse> QUOTA_REMOVE =
+      own("Quotas/Remove", QuotaResponse.getDefaultInstance());
+
+  /** Returns the quotas that concern the caller. Linearizable. */
+  public static final Call<QuotaListRequest, QuotaResponse> QUOTAS =
+      own("Quotas/List", QuotaResponse.getDefaultInstance());
 
   private final String fullName;
   private final R emptyResponse;

@@ -1,6 +1,7 @@
 package io.metastore.api.error;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -193,6 +194,13 @@ public enum ErrorCode {
       Status.INVALID_ARGUMENT, "metastore: ", "key is longer than the member's max-key-bytes"),
   /** The member to promote is a replica. etcd has no replicas. */
   MEMBER_IS_REPLICA(Status.FAILED_PRECONDITION, "metastore: ", "a replica is never promoted"),
+  /**
+   * A write would exceed the quota of a prefix. The message goes on behind the text, and names the
+   * prefix, the limit and the remedy. etcd has no such quotas.
+   */
+  QUOTA_EXCEEDED(Status.RESOURCE_EXHAUSTED, "metastore: ", "quota exceeded"),
+  /** A quota cannot be set. The message goes on behind the text, and names the cause. */
+  QUOTA_INVALID(Status.INVALID_ARGUMENT, "metastore: ", "invalid quota"),
   /** A condition that a transaction requires does not hold. Only the Java API has this code. */
   CONDITION_FAILED(Status.FAILED_PRECONDITION, "metastore: ", "a required condition does not hold"),
   /** The codec of typed keys cannot decode a value. Only the Java API has this code. */
@@ -258,6 +266,10 @@ public enum ErrorCode {
   private static final Map<String, ErrorCode> BY_TEXT =
       Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(ErrorCode::text, c -> c));
 
+  /** Codes whose message may go on behind the text. */
+  private static final List<ErrorCode> DETAILED =
+      List.of(NO_SPACE, NOT_CAPABLE, QUOTA_EXCEEDED, QUOTA_INVALID);
+
   private final Status status;
   private final String text;
 
@@ -277,7 +289,10 @@ public enum ErrorCode {
 
   /** Returns the code with this text, or {@link #OTHER} if there is none. */
   public static ErrorCode ofText(String text) {
-    return text.startsWith(NO_SPACE.text) ? NO_SPACE : BY_TEXT.getOrDefault(text, OTHER);
+    return DETAILED.stream()
+        .filter(code -> text.startsWith(code.text))
+        .findFirst()
+        .orElseGet(() -> BY_TEXT.getOrDefault(text, OTHER));
   }
 
   /** Returns the gRPC status. */

@@ -14,6 +14,7 @@ import io.metastore.app.grpc.stub.LeaseGrpc;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.grpc.stub.MirrorGrpc;
 import io.metastore.app.grpc.stub.OverviewGrpc;
+import io.metastore.app.grpc.stub.QuotasGrpc;
 import io.metastore.app.grpc.stub.UpgradeGrpc;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.PutRequest;
@@ -64,6 +65,7 @@ final class CallTableTest {
                 ClusterGrpc.getServiceDescriptor(),
                 MaintenanceGrpc.getServiceDescriptor(),
                 AuthGrpc.getServiceDescriptor(),
+                QuotasGrpc.getServiceDescriptor(),
                 UpgradeGrpc.getServiceDescriptor(),
                 OverviewGrpc.getServiceDescriptor(),
                 MirrorGrpc.getServiceDescriptor())

@@ -45,12 +45,12 @@ final class NewerDataTest {
     NodeOptions options = member(engine);
     boolean memory = engine.equals("memory");
     Path file = temp.resolve("store").resolve(memory ? "store.checkpoint" : "ENGINE");
-    String start = memory ? "MSIMAGE\3" : "rocksdb 3\n";
+    String start = memory ? "MSIMAGE\4" : "rocksdb 4\n";
     Files.write(file, bytes(start));
-    assertRefused(options, file + " has format 3" + UNNAMED);
+    assertRefused(options, file + " has format 4" + UNNAMED);
     byte[] named = bytes(start + "release=7.1.0\nanything");
     Files.write(file, named);
-    assertRefused(options, file + " has format 3" + NAMED);
+    assertRefused(options, file + " has format 4" + NAMED);
     assertArrayEquals(named, Files.readAllBytes(file));
   }
 

@@ -4,9 +4,9 @@ package io.metastore.api.storage;
  * Ordered maps of an engine. A batch changes several of them atomically; otherwise they are
  * independent, and the same key may occur in each.
  *
- * <p>An engine names them on disk by {@link #name()}. No later release adds a constant: a new table
- * gets rows in one of these. An engine that is opened on a directory without a keyspace creates it
- * empty.
+ * <p>An engine names them on disk by {@link #name()}, and takes their list from {@link #values()}.
+ * An engine that is opened on a directory without a keyspace treats it as empty. A checkpoint
+ * should not name an empty keyspace, so that a release without that keyspace can restore it.
  */
 public enum Keyspace {
   /** Maps each live user key to its newest record. */
@@ -24,5 +24,10 @@ public enum Keyspace {
   /** Raised alarms. */
   ALARM,
   /** Members of the cluster. */
-  MEMBER
+  MEMBER,
+  /**
+   * Maps the revision of a put to its large value. Keys are short and ascend. Values are compressed
+   * already, or do not compress. Each is put once and deleted once.
+   */
+  VALUES
 }

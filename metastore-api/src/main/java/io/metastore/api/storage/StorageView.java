@@ -1,5 +1,6 @@
 package io.metastore.api.storage;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -19,6 +20,18 @@ public interface StorageView extends AutoCloseable {
    * @throws IllegalStateException if the view is closed
    */
   Optional<byte[]> get(Keyspace keyspace, byte[] key);
+
+  /**
+   * Reads several keys, which may repeat and be in any order. An engine that can combine the reads
+   * should override this method, which speeds up lists of large values.
+   *
+   * @return for each key, in the same order, what {@link #get} returns
+   * @throws StorageException if the engine cannot read one of the keys
+   * @throws IllegalStateException if the view is closed, and there are keys
+   */
+  default List<Optional<byte[]>> getAll(Keyspace keyspace, List<byte[]> keys) {
+    return keys.stream().map(key -> get(keyspace, key)).toList();
+  }
 
   /**
    * Reads the beginning of one key's value. An engine for which a copy of the whole value is costly

@@ -76,6 +76,11 @@ record PluginEngine(StorageEngine own, PluginContext context) implements Storage
     }
 
     @Override
+    public List<Optional<byte[]>> getAll(Keyspace keyspace, List<byte[]> keys) {
+      return context.get(() -> own.getAll(keyspace, keys));
+    }
+
+    @Override
     public Optional<byte[]> getPrefix(Keyspace keyspace, byte[] key, int length) {
       return context.get(() -> own.getPrefix(keyspace, key, length));
     }

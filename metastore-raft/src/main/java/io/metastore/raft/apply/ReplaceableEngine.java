@@ -91,6 +91,15 @@ public final class ReplaceableEngine implements BlobFileEngine {
     }
 
     @Override
+    public List<Optional<byte[]>> getAll(Keyspace keyspace, List<byte[]> keys) {
+      try {
+        return view.getAll(keyspace, keys);
+      } catch (StorageException e) {
+        throw shared.failed(e, later -> later.getAll(keyspace, keys));
+      }
+    }
+
+    @Override
     public Optional<byte[]> getPrefix(Keyspace keyspace, byte[] key, int length) {
       try {
         return view.getPrefix(keyspace, key, length);

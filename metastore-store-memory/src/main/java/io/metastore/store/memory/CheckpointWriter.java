@@ -53,6 +53,10 @@ final class CheckpointWriter {
     flush();
     for (Keyspace keyspace : Keyspace.values()) {
       Tree tree = contents.tree(keyspace);
+      if (tree.entries() == 0) {
+        // A release that does not know a keyspace refuses a file that names it.
+        continue;
+      }
       begin(keyspace.name().getBytes(StandardCharsets.US_ASCII));
       TreeCursor cursor = new TreeCursor(tree, KeyRange.all(), ScanDirection.FORWARD);
       while (cursor.next()) {

@@ -5,8 +5,13 @@ import io.metastore.api.storage.WriteBatch;
 import java.nio.file.Path;
 import org.rocksdb.RocksDBException;
 
-/** Copier of a batch's operations into RocksDB's own batch. Belongs to one commit. */
-record BatchEncoder(Path directory, Database database, org.rocksdb.WriteBatch target)
+/**
+ * Copier of a batch's operations into RocksDB's own batch. Belongs to one commit.
+ *
+ * @param beforeValue runs before each put into {@link Keyspace#VALUES}
+ */
+record BatchEncoder(
+    Path directory, Database database, org.rocksdb.WriteBatch target, Runnable beforeValue)
     implements WriteBatch.Visitor {
   /** Room for the batch's header, or for an operation's tag, column family and two lengths. */
   private static final long OVERHEAD_BYTES = 12;
@@ -18,6 +23,9 @@ record BatchEncoder(Path directory, Database database, org.rocksdb.WriteBatch ta
 
   @Override
   public void put(Keyspace keyspace, byte[] key, byte[] value) {
+    if (keyspace == Keyspace.VALUES) {
+      beforeValue.run();
+    }
     try {
       target.put(database.family(keyspace), key, value);
     } catch (RocksDBException e) {

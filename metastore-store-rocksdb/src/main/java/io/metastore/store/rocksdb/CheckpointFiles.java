@@ -26,9 +26,8 @@ final class CheckpointFiles {
   private static final String TABLE = ".sst";
   private static final String UNCHECKED = "-";
 
-  // The first entry if there are blob files. Earlier releases take it for a missing file, and print
-  // it in their refusal.
-  private static final String WITH_BLOBS = "ENGINE format 2, which needs MetaStore 0.8.0 or later";
+  /** Format of a checkpoint, and the names of its files. */
+  record Listed(DiskFormat format, List<String> names) {}
 
   private CheckpointFiles() {}
 
@@ -36,14 +35,16 @@ final class CheckpointFiles {
     return name.endsWith(TABLE) || BlobFile.isBlob(name);
   }
 
-  /** Writes the list of all files in the directory. */
-  static void write(Path directory) throws IOException {
+  /** Writes the list of all files in the directory, which is a copy of a store of a format. */
+  static void write(Path directory, DiskFormat ofStore) throws IOException {
     StringBuilder text = new StringBuilder(HEADER).append('\n');
     try (Stream<Path> files = Files.list(directory)) {
       // A list from an earlier call is not an entry of the new one.
       List<Path> listed = files.filter(file -> !file.endsWith(LIST)).sorted().toList();
-      if (listed.stream().map(Path::toString).anyMatch(BlobFile::isBlob)) {
-        text.append(WITH_BLOBS).append('\n');
+      if (ofStore.includes(DiskFormat.VALUES)) {
+        text.append(ofStore.checkpointEntry()).append('\n');
+      } else if (listed.stream().map(Path::toString).anyMatch(BlobFile::isBlob)) {
+        text.append(DiskFormat.BLOBS.checkpointEntry()).append('\n');
       }
       for (Path file : listed) {
         text.append(line(file)).append('\n');
@@ -56,10 +57,9 @@ final class CheckpointFiles {
   /**
    * Checks the lengths and checksums of all listed files.
    *
-   * @return the names of the files
    * @throws StorageException when the list or a file is missing or damaged
    */
-  static List<String> verify(Path directory) {
+  static Listed verify(Path directory) {
     Path list = directory.resolve(LIST);
     if (!Files.isRegularFile(list)) {
       throw new StorageException(
@@ -69,8 +69,13 @@ final class CheckpointFiles {
               + " is missing; take another one");
     }
     List<String> names = new ArrayList<>();
+    DiskFormat format = DiskFormat.TABLES;
     try {
-      for (String line : unseal(list)) {
+      List<String> lines = new ArrayList<>(unseal(list));
+      for (DiskFormat known : DiskFormat.values()) {
+        format = lines.remove(known.checkpointEntry()) ? known : format;
+      }
+      for (String line : lines) {
         String name = line.substring(0, Math.max(0, line.indexOf(' ')));
         Path file = directory.resolve(name);
         if (!Files.isRegularFile(file) || !line(file).equals(line)) {
@@ -87,7 +92,7 @@ final class CheckpointFiles {
     } catch (IOException e) {
       throw new StorageException("cannot read " + directory + " (" + e + "); check the disk", e);
     }
-    return names;
+    return new Listed(format, names);
   }
 
   private static String line(Path file) throws IOException {
@@ -109,6 +114,6 @@ final class CheckpointFiles {
     if (!Arrays.equals(content, seal(body)) || !body.startsWith(HEADER + "\n")) {
       throw new StorageException(list + " is damaged; take another checkpoint");
     }
-    return body.lines().skip(1).filter(line -> !line.equals(WITH_BLOBS)).toList();
+    return body.lines().skip(1).toList();
   }
 }

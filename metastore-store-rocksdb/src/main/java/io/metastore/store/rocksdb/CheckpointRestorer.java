@@ -5,7 +5,6 @@ import io.metastore.api.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -35,21 +34,16 @@ final class CheckpointRestorer {
             "cannot restore into " + directory + ": it is not empty; empty it");
       }
       clears = true;
-      List<String> files = CheckpointFiles.verify(checkpoint);
+      CheckpointFiles.Listed listed = CheckpointFiles.verify(checkpoint);
       Files.createDirectories(directory);
-      for (String name : files) {
+      for (String name : listed.names()) {
         take(checkpoint.resolve(name), directory.resolve(name));
       }
       if (!verifyData(checkpoint, directory, interrupted)) {
         throw new StorageException("the restore into " + directory + " was interrupted");
       }
       // Marked as a store last: the directory of an interrupted restore does not open.
-      StoreMarkers.beginCreation(directory);
-      if (files.stream().anyMatch(BlobFile::isBlob)) {
-        StoreMarkers.allowBlobFiles(directory);
-      } else {
-        StoreMarkers.endCreation(directory);
-      }
+      StoreMarkers.mark(directory, listed.format());
       DurableFiles.syncName(directory);
       clears = false;
     } catch (IOException e) {

@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.MutableColumnFamilyOptions;
@@ -64,7 +63,10 @@ final class Database implements AutoCloseable {
   private static Database open(
       Path directory, RocksDbSettings settings, boolean create, Access access) {
     NativeLibrary.load();
-    boolean blobs = access == Access.WRITE && !create && StoreMarkers.allowsBlobFiles(directory);
+    boolean blobs =
+        access == Access.WRITE
+            && !create
+            && StoreMarkers.format(directory).includes(DiskFormat.BLOBS);
     NativeOptions options = new NativeOptions(settings, create);
     List<ColumnFamilyHandle> handles = new ArrayList<>();
     boolean opened = false;
@@ -78,8 +80,6 @@ final class Database implements AutoCloseable {
                     .family(keyspace)
                     .setEnableBlobFiles(blobs && NativeOptions.BLOB_KEYSPACES.contains(keyspace))));
       }
-      families.add(
-          new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, options.unusedFamily()));
       if (!create) {
         checkFamilies(directory);
       }
@@ -108,16 +108,18 @@ final class Database implements AutoCloseable {
       }
     }
     for (Keyspace keyspace : Keyspace.values()) {
-      unknown.remove(keyspace.name());
+      unknown.remove(new String(name(keyspace), StandardCharsets.UTF_8));
     }
-    unknown.remove(new String(RocksDB.DEFAULT_COLUMN_FAMILY, StandardCharsets.UTF_8));
     if (!unknown.isEmpty()) {
       throw StorageException.newerFormat(directory + " has keyspaces " + unknown, "");
     }
   }
 
   private static byte[] name(Keyspace keyspace) {
-    return keyspace.name().getBytes(StandardCharsets.UTF_8);
+    // Every store has the default family. Earlier releases would refuse a store with a new family.
+    return keyspace == Keyspace.VALUES
+        ? RocksDB.DEFAULT_COLUMN_FAMILY
+        : keyspace.name().getBytes(StandardCharsets.UTF_8);
   }
 
   RocksDB rocks() {
@@ -138,7 +140,7 @@ final class Database implements AutoCloseable {
     return families[keyspace.ordinal()];
   }
 
-  /** Returns the column families of all keyspaces, and RocksDB's default one. */
+  /** Returns the column families of all keyspaces. */
   List<ColumnFamilyHandle> families() {
     return List.of(families);
   }
@@ -148,8 +150,15 @@ final class Database implements AutoCloseable {
     return NativeOptions.BLOB_KEYSPACES.stream().map(this::family).toList();
   }
 
-  Set<Integer> blobFamilyIds() {
-    return blobFamilies().stream().map(ColumnFamilyHandle::getID).collect(Collectors.toSet());
+  /** Returns the ids of the column families that have blob files now. */
+  Set<Integer> blobFamilyIds() throws RocksDBException {
+    Set<Integer> ids = new HashSet<>();
+    for (ColumnFamilyHandle family : blobFamilies()) {
+      if (rocks.getLongProperty(family, "rocksdb.num-blob-files") > 0) {
+        ids.add(family.getID());
+      }
+    }
+    return ids;
   }
 
   /** Changes options of a family until the database is closed. Each has the form name=value. */

@@ -38,10 +38,14 @@ import org.rocksdb.WriteOptions;
  */
 final class NativeOptions implements AutoCloseable {
   /** The keyspaces with the values of clients. */
-  static final List<Keyspace> BLOB_KEYSPACES = List.of(Keyspace.CURRENT, Keyspace.VERSIONS);
+  static final List<Keyspace> BLOB_KEYSPACES =
+      List.of(Keyspace.CURRENT, Keyspace.VERSIONS, Keyspace.VALUES);
 
   /** Smaller values stay beside their keys, where several share a block and its compression. */
   static final int BLOB_BYTES_MIN = 3 << 10;
+
+  /** A smaller value of VALUES costs less in a table, although each merge writes it again. */
+  private static final int PACKED_BLOB_BYTES_MIN = 512;
 
   private static final long MIB = 1L << 20;
 
@@ -172,6 +176,12 @@ final class NativeOptions implements AutoCloseable {
           family(
               filtered(table()).setDataBlockIndexType(DataBlockIndexType.kDataBlockBinaryAndHash));
       case VERSIONS -> versions();
+      // Reads ask only for keys that exist, so the last level needs no filter.
+      case VALUES ->
+          family(filtered(table()))
+              .setOptimizeFiltersForHits(true)
+              .setMinBlobSize(PACKED_BLOB_BYTES_MIN)
+              .setBlobCompressionType(CompressionType.NO_COMPRESSION);
       // Written by every put and rarely read, so it is merged half as often as the rest.
       case LOG -> family(table()).setLevel0FileNumCompactionTrigger(8);
       // Small keyspaces that are scanned: a filter would gain nothing.
@@ -204,11 +214,6 @@ final class NativeOptions implements AutoCloseable {
     return settings.files().bloomBits() == 0
         ? table
         : table.setFilterPolicy(own(new BloomFilter(settings.files().bloomBits())));
-  }
-
-  /** Returns the options of the default column family, which is required but unused. */
-  ColumnFamilyOptions unusedFamily() {
-    return family(table());
   }
 
   private BlockBasedTableConfig table() {

@@ -44,11 +44,11 @@ final class RocksDbEngine implements BlobFileEngine {
   private final ReentrantLock flushLock = new ReentrantLock();
 
   private final ReentrantLock formatLock = new ReentrantLock();
-  // Guarded by formatLock.
-  private boolean writesBlobs;
+  // Written under formatLock.
+  private volatile DiskFormat format;
 
   private RocksDbEngine(Path directory, Database database) {
-    this.writesBlobs = StoreMarkers.allowsBlobFiles(directory);
+    this.format = StoreMarkers.format(directory);
     this.directory = directory;
     this.database = database;
     this.fileRate =
@@ -106,7 +106,7 @@ final class RocksDbEngine implements BlobFileEngine {
     enter();
 
     try (var encoded = new org.rocksdb.WriteBatch(BatchEncoder.capacityBytes(batch))) {
-      batch.forEach(new BatchEncoder(directory, database, encoded));
+      batch.forEach(new BatchEncoder(directory, database, encoded, this::requireValues));
       fileRate.addCommit(batch.bytes());
       blobs.look();
       database.rocks().write(database.options().write(), encoded);
@@ -114,6 +114,12 @@ final class RocksDbEngine implements BlobFileEngine {
       throw RocksDbErrors.using(directory, "commit", e);
     } finally {
       gate.leave();
+    }
+  }
+
+  private void requireValues() {
+    if (!format.includes(DiskFormat.VALUES)) {
+      raise(DiskFormat.VALUES);
     }
   }
 
@@ -203,7 +209,7 @@ final class RocksDbEngine implements BlobFileEngine {
       flushAll();
       checkpoint.createCheckpoint(absolute.toString());
       created = true;
-      CheckpointFiles.write(target);
+      CheckpointFiles.write(target, format);
       DurableFiles.syncName(absolute);
       done = true;
     } catch (RocksDBException e) {
@@ -235,15 +241,23 @@ final class RocksDbEngine implements BlobFileEngine {
   @Override
   public void allowBlobFiles() {
     enter();
+    try {
+      raise(DiskFormat.BLOBS);
+    } finally {
+      gate.leave();
+    }
+  }
+
+  private void raise(DiskFormat wanted) {
     formatLock.lock();
     try {
-      if (!writesBlobs) {
-        // The marker comes first, so that no earlier release can open a store with such a file.
-        StoreMarkers.allowBlobFiles(directory);
+      if (!format.includes(wanted)) {
+        // The marker comes first, so that no earlier release can open a store with such data.
+        StoreMarkers.mark(directory, wanted);
         for (ColumnFamilyHandle family : database.blobFamilies()) {
           database.change(family, "enable_blob_files=true");
         }
-        writesBlobs = true;
+        format = wanted;
       }
     } catch (IOException | RocksDBException e) {
       throw new StorageException(
@@ -255,7 +269,6 @@ final class RocksDbEngine implements BlobFileEngine {
           e);
     } finally {
       formatLock.unlock();
-      gate.leave();
     }
   }
 

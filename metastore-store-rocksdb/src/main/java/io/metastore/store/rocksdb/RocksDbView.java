@@ -7,11 +7,15 @@ import io.metastore.api.storage.ScanDirection;
 import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageView;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
@@ -54,6 +58,30 @@ final class RocksDbView implements StorageView {
       byte[] value = database.rocks().get(database.family(keyspace), options, key);
       latency().record(probe, probe.now() - began, value == null ? 0 : value.length);
       return Optional.ofNullable(value);
+    } catch (RocksDBException e) {
+      throw failure(e);
+    } finally {
+      gate.leave();
+    }
+  }
+
+  @Override
+  public List<Optional<byte[]>> getAll(Keyspace keyspace, List<byte[]> keys) {
+    if (keys.size() < 2) {
+      return StorageView.super.getAll(keyspace, keys);
+    }
+    enter();
+    try {
+      ColumnFamilyHandle family = database.family(keyspace);
+      List<byte[]> found =
+          database.rocks().multiGetAsList(options, Collections.nCopies(keys.size(), family), keys);
+      List<Optional<byte[]>> values = new ArrayList<>(keys.size());
+      for (byte[] key : keys) {
+        byte[] value = found.get(values.size());
+        // The binding also returns null for a key that it failed to read. A get throws the error.
+        values.add(value == null ? get(keyspace, key) : Optional.of(value));
+      }
+      return values;
     } catch (RocksDBException e) {
       throw failure(e);
     } finally {

@@ -21,15 +21,10 @@ import java.util.stream.Stream;
 final class StoreMarkers {
   private static final String MARKER = "ENGINE";
   private static final String NEW_MARKER = "ENGINE.new";
-  private static final byte[] CONTENT = "rocksdb 1\n".getBytes(StandardCharsets.US_ASCII);
-
-  // Format 2 may have blob files.
-  private static final byte[] WITH_BLOBS =
-      "rocksdb 2\nrelease=0.8.0\n".getBytes(StandardCharsets.US_ASCII);
 
   // A later format must name the first release that reads it in its second line.
   private static final Pattern NEWER =
-      Pattern.compile("rocksdb ([3-9]|[1-9]\\d+)\n(?:release=(\\p{Graph}+)\n)?");
+      Pattern.compile("rocksdb ([4-9]|[1-9]\\d+)\n(?:release=(\\p{Graph}+)\n)?");
 
   private StoreMarkers() {}
 
@@ -44,10 +39,7 @@ final class StoreMarkers {
     }
     try {
       if (Files.exists(directory.resolve(MARKER))) {
-        byte[] content = Files.readAllBytes(directory.resolve(MARKER));
-        if (!Arrays.equals(content, CONTENT) && !Arrays.equals(content, WITH_BLOBS)) {
-          throw unknown(directory.resolve(MARKER), content);
-        }
+        DiskFormat unused = format(directory);
         return false;
       }
       if (isEmpty(directory) || Files.exists(directory.resolve(NEW_MARKER))) {
@@ -88,7 +80,7 @@ final class StoreMarkers {
 
   /** Marks the directory as a store in creation; called before anything else is written. */
   static void beginCreation(Path directory) throws IOException {
-    DurableFiles.write(directory.resolve(NEW_MARKER), CONTENT);
+    DurableFiles.write(directory.resolve(NEW_MARKER), DiskFormat.TABLES.marker());
     DurableFiles.syncDirectory(directory);
   }
 
@@ -97,18 +89,22 @@ final class StoreMarkers {
     DurableFiles.replace(directory.resolve(NEW_MARKER), directory.resolve(MARKER));
   }
 
-  /** Returns true if a complete store may have blob files. */
-  static boolean allowsBlobFiles(Path directory) {
+  /** Returns the format of a complete store. */
+  static DiskFormat format(Path directory) {
     try {
-      return Arrays.equals(Files.readAllBytes(directory.resolve(MARKER)), WITH_BLOBS);
+      byte[] content = Files.readAllBytes(directory.resolve(MARKER));
+      return Stream.of(DiskFormat.values())
+          .filter(format -> Arrays.equals(content, format.marker()))
+          .findFirst()
+          .orElseThrow(() -> unknown(directory.resolve(MARKER), content));
     } catch (IOException e) {
       throw new StorageException("cannot read " + directory + " (" + e + "); make it readable", e);
     }
   }
 
-  /** Marks a store as complete, and as one that may have blob files. */
-  static void allowBlobFiles(Path directory) throws IOException {
-    DurableFiles.write(directory.resolve(NEW_MARKER), WITH_BLOBS);
+  /** Marks a store as complete, and as one of a format. */
+  static void mark(Path directory, DiskFormat format) throws IOException {
+    DurableFiles.write(directory.resolve(NEW_MARKER), format.marker());
     endCreation(directory);
   }
 

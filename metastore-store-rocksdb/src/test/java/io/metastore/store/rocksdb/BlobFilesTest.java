@@ -17,6 +17,7 @@ import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageOptions;
 import io.metastore.api.storage.StorageView;
+import io.metastore.api.storage.WriteBatch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,6 +97,39 @@ final class BlobFilesTest {
   }
 
   @Test
+  void theFirstRowOfValuesRaisesTheFormatOfTheStoreAndOfItsCheckpoints() throws IOException {
+    try (var engine = BlobStores.open(store)) {
+      fill(engine);
+      engine.checkpoint(temp.resolve("before"));
+      assertEquals("rocksdb 2\nrelease=0.8.0\n", format(store));
+      WriteBatch batch = new WriteBatch();
+      batch.put(Keyspace.VALUES, key(1), new byte[BYTES]);
+      engine.commit(batch);
+      assertEquals("rocksdb 3\nrelease=0.9.0\n", format(store));
+      engine.checkpoint(temp.resolve("after"));
+    }
+    assertTrue(Files.size(blobFiles(store).getLast()) > BYTES, "it is not compressed");
+    provider.restore(temp.resolve("before"), temp.resolve("earlier"));
+    provider.restore(temp.resolve("after"), temp.resolve("later"));
+    assertEquals("rocksdb 2\nrelease=0.8.0\n", format(temp.resolve("earlier")));
+    assertEquals(format(store), format(temp.resolve("later")));
+  }
+
+  @Test
+  void aReadOfSeveralKeysReportsDamage() throws IOException {
+    try (var engine = BlobStores.open(store)) {
+      Path file = fill(engine);
+      byte[] changed = Files.readAllBytes(file);
+      changed[BYTES / 2] ^= 1;
+      Files.write(file, changed);
+      try (StorageView view = engine.view()) {
+        Executable read = () -> view.getAll(Keyspace.CURRENT, List.of(key(1), key(2)));
+        assertTrue(assertThrows(StorageException.class, read).isDamage());
+      }
+    }
+  }
+
+  @Test
   void aFileThatACrashLeftUnfinishedIsDeleted() throws IOException {
     Path file;
     try (var engine = BlobStores.open(store)) {
@@ -111,7 +145,7 @@ final class BlobFilesTest {
   @Test
   void aLaterFormatIsRefused() throws IOException {
     BlobStores.open(store).close();
-    Files.writeString(store.resolve("ENGINE"), "rocksdb 3\nrelease=9.0.0\n");
+    Files.writeString(store.resolve("ENGINE"), "rocksdb 4\nrelease=9.0.0\n");
     assertTrue(assertThrows(StorageException.class, () -> BlobStores.open(store)).isNewerFormat());
   }
 

@@ -268,7 +268,7 @@ public final class OverlayView implements StorageView {
 
   private static boolean isKeyData(Keyspace keyspace, byte[] key) {
     return switch (keyspace) {
-      case CURRENT, VERSIONS, LOG -> true;
+      case CURRENT, VERSIONS, LOG, VALUES -> true;
       case LEASE -> LeaseTable.isAttachment(key);
       case META, AUTH, ALARM, MEMBER -> false;
     };

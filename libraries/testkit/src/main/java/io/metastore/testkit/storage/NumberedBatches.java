@@ -27,10 +27,12 @@ final class NumberedBatches {
     batch.put(Keyspace.LOG, number(n), number(n % HOT_KEYS));
     if (n > HOT_KEYS) {
       batch.put(Keyspace.VERSIONS, number(n), value(n - HOT_KEYS));
+      batch.put(Keyspace.VALUES, number(n), value(n));
     }
     if (n > KEPT) {
       batch.delete(Keyspace.LOG, number(n - KEPT));
       batch.delete(Keyspace.VERSIONS, number(n - KEPT));
+      batch.delete(Keyspace.VALUES, number(n - KEPT));
     }
     batch.put(Keyspace.META, COUNTER, number(n));
     return batch;

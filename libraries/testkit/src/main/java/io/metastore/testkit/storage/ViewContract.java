@@ -46,6 +46,25 @@ abstract class ViewContract extends EngineCase {
   }
 
   @Test
+  void readOfSeveralKeysAnswersInTheirOrderAsOfTheView() {
+    StorageEngine engine = open();
+    byte[] large = text("large".repeat(20_000));
+    commit(engine, batch -> batch.put(Keyspace.VALUES, text("b"), large));
+    engine.flush();
+    commit(engine, batch -> batch.put(Keyspace.VALUES, text("a"), bytes()));
+    try (StorageView view = engine.view()) {
+      commit(engine, batch -> batch.delete(Keyspace.VALUES, text("b")));
+      commit(engine, batch -> batch.put(Keyspace.VALUES, text("c"), large));
+      List<byte[]> keys = List.of(text("b"), text("c"), text("a"), text("b"));
+
+      assertArrayEquals(
+          new byte[][] {large, null, bytes(), large},
+          view.getAll(Keyspace.VALUES, keys).stream().map(value -> value.orElse(null)).toArray());
+      assertEquals(List.of(), view.getAll(Keyspace.VALUES, List.of()));
+    }
+  }
+
+  @Test
   void hintsAboutCachesChangeNoResult() {
     StorageEngine engine = open();
     commit(engine, batch -> batch.put(Keyspace.CURRENT, text("a"), text("old")));

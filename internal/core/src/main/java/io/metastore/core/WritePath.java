@@ -24,6 +24,9 @@ import io.metastore.core.quota.MemoryGuard;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.reply.ExpectedReplies;
 import io.metastore.core.reply.ReplyCollector;
+import io.metastore.core.value.PackedValue;
+import io.metastore.core.value.ProposalPacking;
+import io.metastore.core.version.ClusterVersion;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -82,7 +85,8 @@ record WritePath(
     if (caller.views().isDistrusted()) {
       return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.CORRUPT));
     }
-    long cost = LogCommand.cost(builder);
+    Proposal proposal = ProposalPacking.sanitize(caller.sign(builder).build());
+    long cost = LogCommand.cost(proposal);
     // The order of etcd: space first, then the checks of the request, then its size.
     if (!quota.admits(cost)) {
       return refuseForSpace(timeout);
@@ -93,12 +97,16 @@ record WritePath(
     }
     try {
       check.run();
-      Requests.checkKeyLengths(builder, settings.keyBytesMax());
-      memory.check(builder, cost);
+      Requests.checkKeyLengths(proposal, settings.keyBytesMax());
+      memory.check(proposal, cost);
+      if (proposal.getSerializedSize() > settings.requestBytesMax()) {
+        throw MetastoreException.of(ErrorCode.REQUEST_TOO_LARGE);
+      }
+      proposal = packed(proposal);
     } catch (MetastoreException e) {
       return CompletableFuture.failedFuture(e);
     }
-    return propose(caller, builder, timeout, 1)
+    return propose(proposal, timeout, 1)
         .thenApply(
             reply ->
                 switch (reply) {
@@ -147,18 +155,21 @@ record WritePath(
         : MetastoreException.of(code);
   }
 
-  private CompletableFuture<Reply> propose(
-      Caller proposer, Proposal.Builder builder, Duration timeout, int attempt) {
-    Proposal proposal = proposer.sign(builder).build();
-    if (proposal.getSerializedSize() > settings.requestBytesMax()) {
-      return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.REQUEST_TOO_LARGE));
-    }
+  /** Runs on the caller's thread, so that values are packed in parallel, and by no stage. */
+  private Proposal packed(Proposal proposal) {
+    return PackedValue.isLarge(proposal.getSerializedSize())
+            && caller.views().hasReached(ClusterVersion.V8)
+        ? ProposalPacking.pack(proposal)
+        : proposal;
+  }
+
+  private CompletableFuture<Reply> propose(Proposal proposal, Duration timeout, int attempt) {
     CompletableFuture<Reply> reply = append(proposal, timeout);
     return isBoundToRevision(proposal) && attempt < ATTEMPTS_MAX
         ? reply.thenCompose(
             first ->
                 isStale(first)
-                    ? propose(proposer, builder, timeout, attempt + 1)
+                    ? propose(caller.sign(proposal.toBuilder()).build(), timeout, attempt + 1)
                     : CompletableFuture.completedFuture(first))
         : reply;
   }

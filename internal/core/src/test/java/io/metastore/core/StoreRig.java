@@ -57,6 +57,7 @@ final class StoreRig implements AutoCloseable {
 
   /** Consensus that applies proposals at once. The test decides when barriers pass. */
   final class FakeConsensus implements LocalProposals {
+    final List<Proposal> proposals = new ArrayList<>();
     final List<Duration> timeouts = new ArrayList<>();
     final Deque<CompletableFuture<Void>> barriers = new ArrayDeque<>();
     ConsensusStatus status = new ConsensusStatus(11, 12, 12, 4, 100, 99, false);
@@ -79,6 +80,7 @@ final class StoreRig implements AutoCloseable {
     }
 
     CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
+      proposals.add(proposal);
       timeouts.add(timeout);
       Optional<Runnable> event = before;
       before = Optional.empty();

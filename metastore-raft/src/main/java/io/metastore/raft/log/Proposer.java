@@ -16,6 +16,7 @@ import io.metastore.core.task.Burst;
 import io.metastore.core.task.Failures;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
+import io.metastore.core.value.ProposalPacking;
 import io.metastore.raft.log.ProposalOutcomes.Batch;
 import java.time.Duration;
 import java.util.List;
@@ -107,7 +108,7 @@ public final class Proposer implements Consensus.Log {
     queue =
         new StageQueue<>(
             limits.proposals(),
-            pending -> pending.proposal().getSerializedSize(),
+            pending -> ProposalPacking.unpackedSize(pending.proposal()),
             limits.proposalBytes(),
             () -> Burst.atEnd(Burst.isRunning() ? endBurst : check));
     appends = new LeaderAppends(log, limits.entryBytes(), leases, timer, clockMicros, check);

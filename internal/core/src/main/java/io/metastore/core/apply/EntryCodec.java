@@ -5,9 +5,11 @@ import com.google.protobuf.WireFormat;
 import io.metastore.core.message.Entry;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.txn.NestingLimit;
+import io.metastore.core.value.ProposalPacking;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -103,7 +105,9 @@ public final class EntryCodec {
       in.enableAliasing(true);
       // The member that accepted a request has parsed it with a narrower limit.
       in.setRecursionLimit(NestingLimit.ENTRY_MESSAGES_MAX);
-      return Entry.parseFrom(in).getProposalsList();
+      List<Proposal> proposals = new ArrayList<>(Entry.parseFrom(in).getProposalsList());
+      proposals.replaceAll(ProposalPacking::sanitize);
+      return proposals;
     } catch (IOException e) {
       throw new IllegalStateException("a log entry of " + bytes.length + " bytes is damaged", e);
     }

@@ -12,6 +12,7 @@ import io.metastore.core.mvcc.SpillRecovery;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.reply.ExpectedReplies;
+import io.metastore.core.version.ClusterVersion;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -30,6 +31,8 @@ public final class PublishedStore implements PublishedViews, AutoCloseable {
   // an auth state that is at least as new.
   private volatile AuthState auth;
   private volatile boolean distrusted;
+  // A version that the cluster is known to have reached. Any thread writes it, to spare a read.
+  private volatile ClusterVersion reached = ClusterVersion.OLDEST;
 
   private PublishedStore(PublishedView published, DiskReaders diskReaders) {
     this.diskReaders = diskReaders;
@@ -74,6 +77,18 @@ public final class PublishedStore implements PublishedViews, AutoCloseable {
   @Override
   public StoreState state() {
     return published.state();
+  }
+
+  @Override
+  public boolean hasReached(ClusterVersion version) {
+    if (version.number() <= reached.number()) {
+      return true;
+    }
+    boolean found = PublishedViews.super.hasReached(version);
+    if (found) {
+      reached = version;
+    }
+    return found;
   }
 
   @Override

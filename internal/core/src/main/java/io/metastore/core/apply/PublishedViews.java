@@ -2,11 +2,13 @@ package io.metastore.core.apply;
 
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.auth.AuthState;
+import io.metastore.core.member.StoredVersion;
 import io.metastore.core.mvcc.DiskReaders;
 import io.metastore.core.mvcc.OperationCounts;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.reply.ExpectedReplies;
+import io.metastore.core.version.ClusterVersion;
 import java.util.function.Function;
 
 /** Read side of the store: everything that was published. Thread-safe. */
@@ -23,6 +25,11 @@ public interface PublishedViews {
     try (PublishedView view = acquire()) {
       return reader.apply(view.view());
     }
+  }
+
+  /** Returns true if the cluster has at least a version. It then stays so. */
+  default boolean hasReached(ClusterVersion version) {
+    return query(StoredVersion::of).getNumber() >= version.number();
   }
 
   /** Returns the newest published state. */

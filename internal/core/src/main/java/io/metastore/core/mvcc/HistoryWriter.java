@@ -3,6 +3,7 @@ package io.metastore.core.mvcc;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.core.message.BackupVersion;
 import io.metastore.core.message.KeyValue;
+import io.metastore.core.value.PackedPuts;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
@@ -102,7 +103,7 @@ public final class HistoryWriter {
               revision,
               added.getVersion(),
               added.getLease(),
-              added.getValue());
+              PackedPuts.value(version));
       view.put(Keyspace.CURRENT, key, record.encoded());
       leases.move(key, oldLease, existing(added.getLease()));
       keys += previous == null ? 1 : 0;

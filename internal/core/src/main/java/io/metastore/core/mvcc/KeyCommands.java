@@ -8,6 +8,7 @@ import io.metastore.core.message.DeleteRangeResponse;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.ResponseHeader;
+import io.metastore.core.value.PackedPuts;
 import java.util.Optional;
 
 /**
@@ -43,7 +44,7 @@ public final class KeyCommands {
     byte[] key = request.getKey().toByteArray();
     Optional<KeyRecord> previous = writer.current(key);
     ByteString value =
-        request.getIgnoreValue() ? previous.orElseThrow().value() : request.getValue();
+        request.getIgnoreValue() ? previous.orElseThrow().value() : PackedPuts.value(request);
     long lease = request.getIgnoreLease() ? previous.orElseThrow().lease() : request.getLease();
     writer.put(key, previous.orElse(null), value, lease);
 

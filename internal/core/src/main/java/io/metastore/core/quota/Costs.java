@@ -4,6 +4,7 @@ import io.metastore.core.message.MirrorCommand;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.TxnRequest;
+import io.metastore.core.value.PackedPuts;
 import java.util.List;
 
 /**
@@ -20,7 +21,7 @@ public final class Costs {
 
   /** Returns the estimate for a put. */
   public static long of(PutRequest request) {
-    return PUT_OVERHEAD_BYTES + request.getKey().size() + request.getValue().size();
+    return PUT_OVERHEAD_BYTES + request.getKey().size() + PackedPuts.valueLength(request);
   }
 
   /**

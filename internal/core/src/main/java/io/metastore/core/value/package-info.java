@@ -3,7 +3,7 @@
  *
  * <p>The member that receives a large value packs it, once. The log, the peers, the archive and the
  * engine all get those bytes, and only a reader unpacks them. Any thread may use this package. It
- * uses no other package of the core.
+ * uses only {@code core.message}.
  */
 @NullMarked
 package io.metastore.core.value;

@@ -52,14 +52,21 @@ public enum ClusterVersion {
   V7(7, "0.8.0", 4, List.of()),
 
   /**
-   * Members prove a key of their cluster to each other. Revisions may have gaps. A stop may seal
-   * the cluster.
+   * Large values are packed. Members prove a key of their cluster to each other. Revisions may have
+   * gaps. A stop may seal the cluster.
    */
   V8(
       8,
       "0.9.0",
       4,
       List.of(
+          "metastorepb.Proposal.unpacked_size",
+          "etcdserverpb.PutRequest.metastore_length",
+          "etcdserverpb.PutRequest.metastore_codec",
+          "etcdserverpb.PutRequest.metastore_checksum",
+          "metastorepb.BackupVersion.length",
+          "metastorepb.BackupVersion.codec",
+          "metastorepb.BackupVersion.checksum",
           "metastorepb.MemberCommand.peer_key",
           "metastorepb.MemberCommand.key_holder",
           "metastorepb.PeerKeyChange.expected",

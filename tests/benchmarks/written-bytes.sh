@@ -1,23 +1,25 @@
 #!/usr/bin/env bash
-# Compares how many bytes one member writes to its disk for each byte of a large value, and prints a Markdown table.
-# It needs curl, and 10 GB of disk space. The row volume also needs what cloud-volumes.sh needs.
+# Compares how many bytes a member writes to its disk, and sends to its peers, for each byte of a large value.
+# It prints a Markdown table, and needs curl, ss, and 10 GB of disk space. The row volume also needs what
+# cloud-volumes.sh needs.
 #
 #   tests/benchmarks/written-bytes.sh > table.md
 #
 # Settings from the environment, besides those of tests/benchmarks/servers.sh. Times are whole seconds.
 #   SERVERS     ratios are to the first (etcd rocksdb)
-#   ROWS        each runs on a new member (objects volume large)
+#   ROWS        each runs on new members (objects peers volume large)
 #     objects     32 clients compare and put random keys, as Kubernetes does, with one watch. Values have 3 to 17 KiB,
 #                 are new each time, and compress to half. Every 10 s, the history is compacted to that of 10 s before.
 #                 Lists in pages of 500 follow at once.
+#     peers       the updates of objects on three members, with a tenth of the keys. It measures the bytes between them.
 #     volume      64 clients put values of 8 KiB that compress to half, on a simulated volume of 1 ms, 3000 IOPS and
-#                 125 MB/s. Lists follow after a restart, when no file is in the page cache.
+#                 125 MB/s. A restart and a list follow, when no file is in the page cache.
 #     large       8 clients overwrite 1000 keys with values of 100 KiB that do not compress
 #     cold        objects at a fixed rate, and five new keys per second that never change. It measures disk space.
 #   ROUNDS      the table has their medians (3)
 #   KEYS        of all rows but large (20000)
-#   WARMUP      before the measurement of objects and volume (25)
-#   DURATION    of objects; volume and large take half of it (50)
+#   WARMUP      before the measurement of objects and volume (20)
+#   DURATION    of objects; volume and large take half of it, and peers a tenth (30)
 #   COLD        duration of that row (1800)
 #   COLD_RATE   its updates per second (500)
 #   TABLE_ONLY  1 to measure nothing, and print the results that are in WORK
@@ -30,14 +32,15 @@ MEMBERS=1
 . "$(dirname "$0")/generator.sh"
 # shellcheck source=tests/benchmarks/volumes.sh
 . "$(dirname "$0")/volumes.sh"
-: "${SERVERS:=etcd rocksdb}" "${ROWS:=objects volume large}" "${ROUNDS:=3}" "${KEYS:=20000}" "${TABLE_ONLY:=}"
-: "${WARMUP:=25}" "${DURATION:=50}" "${COLD:=1800}" "${COLD_RATE:=500}"
+: "${SERVERS:=etcd rocksdb}" "${ROWS:=objects peers volume large}" "${ROUNDS:=3}" "${KEYS:=20000}" "${TABLE_ONLY:=}"
+: "${WARMUP:=20}" "${DURATION:=30}" "${COLD:=1800}" "${COLD_RATE:=500}"
 read -rd '' -a servers <<<"${SERVERS//,/ }" || true
 ROWS=${ROWS//,/ }
 export ETCD_QUOTA_BACKEND_BYTES=30000000000
 
 object_values='--val-size 3072 --val-size-max 17408 --compressible'
-objects="compare-and-put $object_values --random-keys --ranges 1 --range-keys $KEYS --watchers 1 --clients 32 --warmup 0s"
+updates="compare-and-put $object_values --random-keys --ranges 1 --watchers 1 --clients 32 --warmup 0s"
+objects="$updates --range-keys $KEYS"
 object_bytes=10240
 
 check_settings() {
@@ -46,7 +49,7 @@ check_settings() {
     [[ ${!name} =~ ^[1-9][0-9]*$ ]] || refuse "$name must be a whole number above 0, not '${!name}'"
   done
   for name in $ROWS; do
-    [[ $name =~ ^(objects|volume|large|cold)$ ]] || refuse "ROWS has the unknown row '$name': the top of $0 lists the rows"
+    [[ $name =~ ^(objects|peers|volume|large|cold)$ ]] || refuse "ROWS has the unknown row '$name': the top of $0 lists the rows"
   done
   for name in "${servers[@]}"; do
     [[ -n $TABLE_ONLY || -v SERVER_$name ]] || refuse "set SERVER_$name to the command of the server $name"
@@ -68,14 +71,21 @@ written_bytes() {
   fi
 }
 
-measure_puts() { # server row round value-bytes command
-  local file=$results/$1.$2.$3.json before puts
-  before=$(written_bytes)
+# The bytes that the connections to the peer ports have carried so far, in both directions.
+peer_bytes() {
+  local m
+  for m in $(members); do ss -tinH state established "sport = :$(($(client_port "$m") + 1))"; done |
+    tr ' ' '\n' | awk -F : '$1 == "bytes_acked" || $1 == "bytes_received" { sum += $2 } END { printf "%.0f", sum }'
+}
+
+measure_puts() { # server row round value-bytes command [counter-of-bytes]
+  local file=$results/$1.$2.$3.json counter=${6:-written_bytes} before puts
+  before=$("$counter")
   run "$file" "$5"
   # A conflict puts nothing.
   puts=$(value "$file" puts)
   puts=${puts:-$(value "$file" succeeded)}
-  record "${@:1:3}" bytes "$(calculate "($(written_bytes) - $before) / $puts / $4")"
+  record "${@:1:3}" bytes "$(calculate "($("$counter") - $before) / $puts / $4")"
   record "${@:1:3}" rate "$(calculate "$puts / $(value "$file" seconds)")"
   record "${@:1:3}" memory "$(megabytes "$(server_anonymous_memory)")"
 }
@@ -89,7 +99,7 @@ measure_lists() { # server row round figure options
 start_with_objects() { # server
   ETCD_AUTO_COMPACTION_RETENTION=10s start_empty "$1"
   run "$results/fill.json" "put --key-prefix watch/ --key-space $KEYS --sequential-keys --total $KEYS $object_values
-    --clients 32 --warmup 0s"
+    --clients 32 --conns $MEMBERS --warmup 0s"
 }
 
 measure_objects() { # server row round
@@ -101,8 +111,16 @@ measure_objects() { # server row round
   measure_lists "$@" list "--key-prefix watch/ $object_values --total 5"
 }
 
+measure_peers() { # server row round
+  # The functions that this one calls see these values.
+  local MEMBERS=3 KEYS=$(((KEYS + 9) / 10))
+  start_with_objects "$1"
+  measure_puts "$@" "$object_bytes" \
+    "$updates --range-keys $KEYS --conns $MEMBERS --duration $(((DURATION + 9) / 10))s" peer_bytes
+}
+
 measure_volume() { # server row round
-  local keys="--val-size 8192 --compressible" file
+  local keys="--val-size 8192 --compressible" began start
   attach_volumes 1 3000 125
   rm -rf "$WORK/data-$1"
   mkdir -p "$WORK/data-$1"
@@ -115,8 +133,11 @@ measure_volume() { # server row round
   stop
   umount "$(volume 1)"
   mount "${devices[1]}" "$(volume 1)"
+  began=$EPOCHREALTIME
   start "$1"
+  start=$(calculate "$EPOCHREALTIME - $began")
   measure_lists "$@" first-list "$keys --total 1"
+  record "$@" restart-and-list "$(calculate "$start + $(value "$results/$1.$2.$3.first-list.json" medianMillis) / 1000")"
 }
 
 measure_large() { # server row round
@@ -163,10 +184,12 @@ table() {
     line "$row" 'puts per s' rate 0
     line "$row" 'memory without mapped files, MB' memory 0
   done
+  line peers 'bytes between the members for each byte' bytes 2
   line objects 'data directory, MB' disk 0
   line objects 'the first list, s' first-list 2
   line objects 'a later list, s' list 2
   line volume 'a list after a restart, s' first-list 2
+  line volume 'the restart and that list together, s' restart-and-list 2
   line cold 'data directory in the last third, MB' disk 0
   line cold 'largest data directory, MB' disk-max 0
 }

@@ -2,6 +2,7 @@ package io.metastore.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.metastore.support.Installed;
@@ -31,7 +32,7 @@ final class WrittenBytesScriptIT {
                 "SERVER_rocksdb", String.join(" ", Command.metastore("serve")),
                 "PORT", Integer.toString(RealLoadsScriptIT.firstOfConsecutivePorts()),
                 "SERVERS", "rocksdb",
-                "ROWS", "objects volume large cold"));
+                "ROWS", "objects peers volume large cold"));
     settings.putAll(
         Map.of("ROUNDS", "1", "KEYS", "600", "WARMUP", "1", "DURATION", "2", "COLD", "3"));
     String script = Path.of("../tests/benchmarks/written-bytes.sh").toAbsolutePath().toString();
@@ -40,7 +41,11 @@ final class WrittenBytesScriptIT {
 
     assertEquals(0, run.exitCode(), run::toString);
     Pattern measured = Pattern.compile("(each byte|directory.*|per s) \\| [1-9]");
-    assertEquals(9, measured.matcher(run.output()).results().count(), run::toString);
+    assertEquals(10, measured.matcher(run.output()).results().count(), run::toString);
+    // Unpacked values would be at least 2: each of them reaches two members.
+    Pattern packed = Pattern.compile("between the members for each byte \\| 1\\.");
+    assertTrue(packed.matcher(run.output()).find(), run::toString);
+    assertTrue(run.output().matches("(?s).*together, s \\| [0-9].*"), run::toString);
     assertFalse(Files.readString(Path.of("/proc/mounts")).contains(folder.toString()));
   }
 }

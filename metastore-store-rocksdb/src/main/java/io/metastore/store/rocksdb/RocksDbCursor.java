@@ -2,6 +2,7 @@ package io.metastore.store.rocksdb;
 
 import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
+import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.ScanDirection;
 import java.util.Arrays;
 import java.util.function.Function;
@@ -49,6 +50,8 @@ final class RocksDbCursor implements Cursor {
   }
 
   private final RocksDbView view;
+  private final Keyspace keyspace;
+  private final KeyRange range;
   private final Function<ReadOptions, NativeScan> scans;
   private final boolean forward;
   private NativeScan scan;
@@ -68,10 +71,13 @@ final class RocksDbCursor implements Cursor {
    */
   RocksDbCursor(
       RocksDbView view,
+      Keyspace keyspace,
       KeyRange range,
       Function<ReadOptions, NativeScan> scans,
       ScanDirection direction) {
     this.view = view;
+    this.keyspace = keyspace;
+    this.range = range;
     this.scans = scans;
     this.forward = direction == ScanDirection.FORWARD;
     // The bounds of an empty range may be in the wrong order, so its iterator never moves.
@@ -115,8 +121,12 @@ final class RocksDbCursor implements Cursor {
     } else {
       ReadLatency.Probe probe = view.latency().sample(this::isStartCached);
       long began = probe.now();
+      long beganNanos = System.nanoTime();
       seekToStart(iterator);
       view.latency().record(probe, probe.now() - began, SEEK_BYTES);
+      if (forward && System.nanoTime() - beganNanos >= EmptySpans.SLOW_SEEK_NANOS) {
+        view.soughtSlowly(keyspace, range, isValid(iterator) ? iterator.key() : null);
+      }
     }
     return isValid(iterator);
   }

@@ -33,6 +33,7 @@ final class RocksDbEngine implements BlobFileEngine {
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   private final FileWriteRate fileRate;
+  private final EmptySpans emptySpans = new EmptySpans();
 
   // Open views, which close frees.
   private final Set<RocksDbView> views = ConcurrentHashMap.newKeySet();
@@ -104,15 +105,16 @@ final class RocksDbEngine implements BlobFileEngine {
       return;
     }
     enter();
-
     try (var encoded = new org.rocksdb.WriteBatch(BatchEncoder.capacityBytes(batch))) {
       batch.forEach(new BatchEncoder(directory, database, encoded, this::requireValues));
       fileRate.addCommit(batch.bytes());
       blobs.look();
+      emptySpans.beginCommit(batch);
       database.rocks().write(database.options().write(), encoded);
     } catch (RocksDBException e) {
       throw RocksDbErrors.using(directory, "commit", e);
     } finally {
+      emptySpans.endCommit();
       gate.leave();
     }
   }
@@ -144,7 +146,7 @@ final class RocksDbEngine implements BlobFileEngine {
     enter();
     boolean made = false;
     try {
-      RocksDbView view = new RocksDbView(database, directory, this::forget);
+      RocksDbView view = new RocksDbView(database, directory, emptySpans, this::forget);
       made = true;
       views.add(view);
       if (gate.isClosed()) {

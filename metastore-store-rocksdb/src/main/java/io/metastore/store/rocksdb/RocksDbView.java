@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
@@ -36,16 +37,22 @@ final class RocksDbView implements StorageView {
   private final Database database;
   private final Path directory;
   private final Snapshot snapshot;
+  private final EmptySpans emptySpans;
+  private final EmptySpans.Moment moment;
   private final ReadOptions options;
   private final Consumer<RocksDbView> onFreed;
   private final Set<RocksDbCursor> cursors = ConcurrentHashMap.newKeySet(2);
   private final Gate gate = new Gate(this::free);
 
-  RocksDbView(Database database, Path directory, Consumer<RocksDbView> whenFreed) {
+  RocksDbView(
+      Database database, Path directory, EmptySpans emptySpans, Consumer<RocksDbView> whenFreed) {
     this.database = database;
     this.directory = directory;
     this.onFreed = whenFreed;
+    this.emptySpans = emptySpans;
+    long commits = emptySpans.commits();
     this.snapshot = database.rocks().getSnapshot();
+    this.moment = emptySpans.moment(commits);
     this.options = new ReadOptions().setSnapshot(snapshot);
   }
 
@@ -126,11 +133,13 @@ final class RocksDbView implements StorageView {
   }
 
   @Override
-  public Cursor scan(Keyspace keyspace, KeyRange range, ScanDirection direction) {
+  public Cursor scan(Keyspace keyspace, KeyRange wanted, ScanDirection direction) {
+    KeyRange range = keyspace == Keyspace.CURRENT ? emptySpans.narrow(wanted, moment) : wanted;
     enter();
     try {
       RocksDbCursor cursor =
-          new RocksDbCursor(this, range, options -> iterator(keyspace, range, options), direction);
+          new RocksDbCursor(
+              this, keyspace, range, options -> iterator(keyspace, range, options), direction);
       cursors.add(cursor);
       return cursor;
     } finally {
@@ -178,6 +187,13 @@ final class RocksDbView implements StorageView {
       } finally {
         gate.leave();
       }
+    }
+  }
+
+  /** Called after a slow seek to the first key of a range, which is null if there is none. */
+  void soughtSlowly(Keyspace keyspace, KeyRange range, byte @Nullable [] first) {
+    if (keyspace == Keyspace.CURRENT) {
+      emptySpans.learn(range, first, moment);
     }
   }
 

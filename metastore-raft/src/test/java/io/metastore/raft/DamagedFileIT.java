@@ -11,10 +11,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.metastore.api.file.FileTrees;
+import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageException;
+import io.metastore.api.storage.WriteBatch;
+import io.metastore.core.message.CompactionRequest;
+import io.metastore.core.message.Compare;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.MemberReport;
 import io.metastore.core.message.RangeRequest;
+import io.metastore.core.message.RequestOp;
+import io.metastore.core.message.TxnRequest;
+import io.metastore.core.mvcc.Revision;
 import io.metastore.core.task.Failures;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.apply.StoreDamage;
@@ -136,6 +143,30 @@ final class DamagedFileIT {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMemberWhoseIntactFilesLackAValueRebuildsItsStore(boolean metByAWrite) throws Exception {
+    try (TestCluster cluster = filled(3)) {
+      String name = cluster.follower();
+      RaftNode node = (RaftNode) cluster.node(name);
+      claimDamage(cluster, metByAWrite);
+      WriteBatch batch = new WriteBatch();
+      batch.delete(Keyspace.VALUES, new Revision(2, 0).encoded());
+      assertTrue(get(node.applyLoop.applyMaintenance(batch, () -> true)));
+      node.engine.flush();
+      if (metByAWrite) {
+        get(deleteKeys(cluster.node(cluster.other(name))));
+        awaitStop(cluster, name);
+        claimDamage(cluster, false);
+        cluster.start(name);
+      } else {
+        var read = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key-0")).build();
+        assertThrows(ExecutionException.class, () -> get(node.store().range(read, TIMEOUT)));
+      }
+      awaitRebuilt(cluster, name);
+    }
+  }
+
   @Test
   void aMemberThatMustNotRebuildStopsAndKeepsItsFile() throws Exception {
     try (TestCluster cluster = filled(3)) {
@@ -226,7 +257,8 @@ final class DamagedFileIT {
       put(other, "a", "before");
       long revision = put(other, "z", "before");
       if (merge) {
-        TestCluster.until("the puts", () -> node.views.state().revision() == revision);
+        var compaction = CompactionRequest.newBuilder().setRevision(revision).setPhysical(true);
+        get(node.store().compact(compaction.build(), TIMEOUT));
         assertThrows(ExecutionException.class, () -> get(node.engine.reclaimSpace()));
         put(other, "a", "again");
       } else {
@@ -344,7 +376,9 @@ final class DamagedFileIT {
         }
       }
       if (writeMeetsDamage) {
-        var lost = Nodes.putAsync(node, unreadable, "new");
+        RequestOp.Builder put = RequestOp.newBuilder();
+        put.getRequestPutBuilder().setKey(ByteString.copyFromUtf8(unreadable));
+        var lost = node.store().txn(ifValuesExist().addSuccess(put).build(), TIMEOUT);
         awaitStop(cluster, "n1");
         assertTrue(lost.isCompletedExceptionally());
         expected.add(unreadable);
@@ -392,13 +426,26 @@ final class DamagedFileIT {
     cluster.nodes().forEach(node -> node.report().addDetails(() -> claim));
   }
 
+  /** Returns a condition that reads the values of all filled keys, which a plain write does not. */
+  private static TxnRequest.Builder ifValuesExist() {
+    return TxnRequest.newBuilder()
+        .addCompare(
+            Compare.newBuilder()
+                .setKey(ByteString.copyFromUtf8("k"))
+                .setRangeEnd(ByteString.copyFromUtf8("l"))
+                .setTarget(Compare.CompareTarget.VALUE)
+                .setResult(Compare.CompareResult.GREATER)
+                .setValue(ByteString.EMPTY));
+  }
+
   private static CompletableFuture<?> deleteKeys(Node node) {
     DeleteRangeRequest request =
         DeleteRangeRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8("k"))
             .setRangeEnd(ByteString.copyFromUtf8("l"))
             .build();
-    return node.store().deleteRange(request, TIMEOUT);
+    RequestOp delete = RequestOp.newBuilder().setRequestDeleteRange(request).build();
+    return node.store().txn(ifValuesExist().addSuccess(delete).build(), TIMEOUT);
   }
 
   private static void awaitStop(TestCluster cluster, String name) {

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -32,6 +33,13 @@ import org.junit.jupiter.api.io.TempDir;
 final class FullDiskTest {
   private static final int STEP = Integer.getInteger("metastore.disk.step", 9);
   private static final int KEYS = 5;
+
+  /** Value that does not compress, and so gets a row of its own in a blob file. */
+  private static final String LARGE =
+      new Random(0)
+          .ints(4000, '0', 'z')
+          .mapToObj(Character::toString)
+          .collect(Collectors.joining());
 
   @TempDir private Path temp;
 
@@ -106,7 +114,7 @@ final class FullDiskTest {
     List<String> written = new ArrayList<>();
     try (Node node = Node.start(options)) {
       for (int i = 0; i < KEYS && !node.terminated().isDone(); i++) {
-        Nodes.put(node, "k" + i, "v");
+        Nodes.put(node, "k" + i, i % 2 == 0 ? "v" : LARGE);
         written.add("k" + i);
       }
     } catch (StartException | ExecutionException | IllegalStateException e) {

@@ -29,6 +29,7 @@ import io.metastore.core.mvcc.Prefetch;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.ReplyRoom;
 import io.metastore.core.mvcc.ScanProbe;
+import io.metastore.core.mvcc.SeparateValues;
 import io.metastore.core.mvcc.range.RangeChunks;
 import io.metastore.core.mvcc.range.RangeCollector;
 import io.metastore.core.mvcc.range.RangeReader;
@@ -94,7 +95,11 @@ record ReadPath(
 
   private static boolean isCached(StorageView view, RangeRequest get) {
     // An older version is found by a scan, for which the engine has no hint.
-    return get.getRevision() <= 0 && view.isCached(Keyspace.CURRENT, get.getKey().toByteArray());
+    byte[] key = get.getKey().toByteArray();
+    return get.getRevision() <= 0
+        && (get.getKeysOnly() || get.getCountOnly()
+            ? view.isCached(Keyspace.CURRENT, key)
+            : SeparateValues.isCached(view, key));
   }
 
   /** Runs a transaction that only reads, in the same way. */

@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.memory.MemoryPool;
+import io.metastore.api.storage.Keyspace;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.consensus.Reply;
 import io.metastore.core.fair.Ticket;
@@ -107,8 +108,25 @@ final class ListPathTest {
 
   private void fill() {
     for (int i = 0; i < KEYS; i++) {
+      if (i == KEYS / 6) {
+        // The later values are separate.
+        var unused = rig.consensus.propose(Texts.finalizeUpgrade(), TIMEOUT);
+      }
       put(key(i), VALUE_BYTES);
     }
+  }
+
+  @Test
+  void listLoadsEachValueOnceAndNoneIfItIsRefused() throws IOException {
+    fill();
+    limit(0, 1, KEYS * VALUE_BYTES);
+    assertEquals(
+        ErrorCode.REPLY_TOO_LARGE,
+        StoreRig.refusal(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL)));
+    assertEquals(0, rig.engine.gets(Keyspace.VALUES));
+    limit(0, 1, 64 * MIB);
+    var unused = encoding(done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL)));
+    assertEquals(KEYS - KEYS / 6, rig.engine.gets(Keyspace.VALUES));
   }
 
   private <T> CompletableFuture<T> passBarriers(CompletableFuture<T> future) {

@@ -99,7 +99,8 @@ public final class SlowDisk extends ForwardingEngine {
 
       @Override
       public boolean isCached(Keyspace keyspace, byte[] key) {
-        return !Set.of(Keyspace.CURRENT, Keyspace.VERSIONS, Keyspace.LEASE).contains(keyspace)
+        return !Set.of(Keyspace.CURRENT, Keyspace.VERSIONS, Keyspace.LEASE, Keyspace.VALUES)
+                .contains(keyspace)
             || cached.contains(row(keyspace, key));
       }
 

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class SlowDiskTest {
   private static final int KEYS = 40;
   private static final long LEASE = 7;
+  private static final String LARGE = "x".repeat(4000);
 
   @TempDir Path directory;
   private StoreRig rig;
@@ -170,6 +171,53 @@ final class SlowDiskTest {
     assertEquals(List.of(), rig.disk.stalls());
     assertTrue(together.getNow(false));
     assertEquals(2, rig.store.range(get("k3").build(), TIMEOUT).get().getKvs(0).getVersion());
+  }
+
+  private void separateValues() {
+    replay(Stream.of(Texts.finalizeUpgrade().toBuilder()));
+    replay(IntStream.range(0, KEYS).mapToObj(i -> put("k" + i, LARGE)));
+  }
+
+  @Test
+  void callerDoesNotWaitForTheValueOfACachedHeader() throws Exception {
+    separateValues();
+    rig.disk.slowDown(() -> {});
+    rig.store.range(get("k1").setKeysOnly(true).build(), TIMEOUT).get();
+    assertEquals(
+        bytes(LARGE), rig.store.range(get("k1").build(), TIMEOUT).get().getKvs(0).getValue());
+    assertEquals(List.of(), rig.disk.stalls());
+  }
+
+  @Test
+  void valuesOfAListAreLoadedInParallel() throws Exception {
+    separateValues();
+    AtomicInteger misses = new AtomicInteger();
+    CompletableFuture<Boolean> together = new CompletableFuture<>();
+    rig.disk.slowDown(
+        () -> {
+          if (misses.incrementAndGet() == 3) {
+            together.complete(true);
+          }
+          together.completeOnTimeout(false, 30, TimeUnit.SECONDS).join();
+        });
+    RangeRequest all = get("k").setRangeEnd(bytes("l")).build();
+    try (var list = rig.store.openRange(all, TIMEOUT, ReplyReader.LOCAL).get()) {
+      assertEquals(KEYS, list.outline().getKvsCount());
+    }
+    assertTrue(together.getNow(false));
+  }
+
+  @Test
+  void drainPrefetchesOnlyTheValuesThatItNeeds() {
+    separateValues();
+    AtomicInteger misses = new AtomicInteger();
+    rig.disk.slowDown(misses::incrementAndGet);
+    TxnRequest.Builder txn =
+        Ops.txn(Ops.put("k2", ""), Ops.put(StoreRig.put("k3", "").setIgnoreValue(true)))
+            .addCompare(Ops.hasValue("k1", LARGE));
+    replay(Stream.of(Proposal.newBuilder().setTxn(txn)));
+    assertEquals(List.of(), rig.disk.stalls());
+    assertEquals(3 + 2, misses.get(), "three headers and two values");
   }
 
   @Test

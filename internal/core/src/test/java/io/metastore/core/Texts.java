@@ -2,9 +2,11 @@ package io.metastore.core;
 
 import com.google.protobuf.ByteString;
 import io.metastore.core.message.DeleteRangeRequest;
+import io.metastore.core.message.MemberCommand;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RangeRequest;
+import io.metastore.core.version.ClusterVersion;
 
 /** Builder methods for requests in tests, with text for keys and values. */
 public final class Texts {
@@ -41,6 +43,13 @@ public final class Texts {
   /** Returns a delete with options. */
   public static Proposal delete(DeleteRangeRequest.Builder request) {
     return Proposal.newBuilder().setDeleteRange(request).build();
+  }
+
+  /** Returns the command that raises the cluster version to the newest one. */
+  public static Proposal finalizeUpgrade() {
+    return Proposal.newBuilder()
+        .setMember(MemberCommand.newBuilder().setVersion(ClusterVersion.NEWEST.record()))
+        .build();
   }
 
   /** Returns a read of one key. */

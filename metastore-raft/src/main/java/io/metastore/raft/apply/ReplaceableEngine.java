@@ -11,6 +11,7 @@ import io.metastore.api.storage.StorageSizes;
 import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.mvcc.DamageListener;
 import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.raft.options.FileErrors;
 import java.nio.file.Path;
@@ -80,7 +81,12 @@ public final class ReplaceableEngine implements BlobFileEngine {
   }
 
   private record View(StorageView view, Shared shared, AtomicBoolean closed)
-      implements StorageView {
+      implements StorageView, DamageListener {
+    @Override
+    public void damaged(StorageException damage, Consumer<StorageView> read) {
+      var unused = shared.failed(damage, read);
+    }
+
     @Override
     public Optional<byte[]> get(Keyspace keyspace, byte[] key) {
       try {

@@ -1,6 +1,8 @@
 package io.metastore.raft.maintenance;
 
 import io.metastore.api.storage.StorageException;
+import io.metastore.api.storage.StorageView;
+import io.metastore.core.mvcc.SeparateValues;
 import io.metastore.core.task.Failures;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.apply.ReplaceableEngine;
@@ -48,10 +50,23 @@ public final class DamageMark {
         .asEvent()
         .addKeyValue("name", name)
         .log("damage has stopped the last run, verifying the store");
-    if (new FileVerifier(name, engine, FileVerifier.SOON).verify(true)) {
+    if (new FileVerifier(name, engine, FileVerifier.SOON).verify(true) && hasIntactValues(engine)) {
       Files.delete(mark);
     }
     return engine.damage().known();
+  }
+
+  /** Intact files may lack a value, at which the log would stop the member again. */
+  private static boolean hasIntactValues(ReplaceableEngine engine) throws InterruptedException {
+    try (StorageView view = engine.view()) {
+      SeparateValues.verify(view);
+      return true;
+    } catch (StorageException e) {
+      if (!e.isDamage()) {
+        throw e;
+      }
+      return false; // The engine has recorded the damage.
+    }
   }
 
   /** Returns the refusal to start with a store that cannot be rebuilt for this reason. */

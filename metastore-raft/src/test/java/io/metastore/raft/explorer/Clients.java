@@ -9,6 +9,7 @@ import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
+import io.metastore.core.value.PackedValue;
 import io.metastore.support.history.Action;
 import io.metastore.support.history.HistoryRecorder;
 import io.metastore.support.history.LinearizabilityChecker;
@@ -112,7 +113,12 @@ final class Clients {
         Run next = cluster.leader().filter(leader -> !leader.equals(run)).orElse(any);
         read(client + " at " + next.name(), next, key);
       } else if (dice.chance(0.55)) {
-        write(caller, run, key, "v" + call);
+        // Some values are large enough to be packed, and stored apart from their keys.
+        write(
+            caller,
+            run,
+            key,
+            "v" + call + (call % 8 == 0 ? " ".repeat(PackedValue.LENGTH_MIN) : ""));
       } else {
         read(caller, run, key);
       }

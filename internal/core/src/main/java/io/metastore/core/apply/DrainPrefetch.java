@@ -55,8 +55,8 @@ final class DrainPrefetch {
 
   private static void add(Proposal proposal, boolean replyExpected, Prefetch records) {
     switch (proposal.getRequestCase()) {
-      case PUT -> TxnRecords.add(proposal.getPut(), records);
-      case DELETE_RANGE -> TxnRecords.add(proposal.getDeleteRange(), records);
+      case PUT -> TxnRecords.add(proposal.getPut(), replyExpected, records);
+      case DELETE_RANGE -> TxnRecords.add(proposal.getDeleteRange(), replyExpected, records);
       case TXN -> TxnRecords.add(proposal.getTxn(), replyExpected, records);
       case LEASE_GRANT -> records.addLease(proposal.getLeaseGrant().getID());
       case LEASE_REVOKE -> records.addLeaseWithKeys(proposal.getLeaseRevoke().getID());

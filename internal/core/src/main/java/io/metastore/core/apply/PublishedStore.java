@@ -48,7 +48,7 @@ public final class PublishedStore implements PublishedViews, AutoCloseable {
   /** Publishes the contents of an engine whose disk may be slow. The caller owns the threads. */
   public static PublishedStore open(StorageEngine engine, DiskReaders diskReaders) {
     SpillRecovery.recover(engine);
-    return new PublishedStore(StoreMeta.publish(engine), diskReaders);
+    return new PublishedStore(StoreMeta.publish(engine, diskReaders), diskReaders);
   }
 
   /**
@@ -56,7 +56,7 @@ public final class PublishedStore implements PublishedViews, AutoCloseable {
    * {@linkplain #distrust distrusted}, and must be replaced.
    */
   public static PublishedStore openDamaged(StorageEngine engine, DiskReaders diskReaders) {
-    PublishedStore store = new PublishedStore(StoreMeta.publish(engine), diskReaders);
+    PublishedStore store = new PublishedStore(StoreMeta.publish(engine, diskReaders), diskReaders);
     store.distrust(true);
     return store;
   }

@@ -255,7 +255,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
    */
   public void reload() {
     SpillRecovery.recover(engine);
-    PublishedView newest = StoreMeta.publish(engine);
+    PublishedView newest = StoreMeta.publish(engine, store.diskReaders());
     // First, or the new tables would count as unchanged for a moment.
     digests.restart(newest.state().appliedIndex());
     AuthState auth = AuthTable.read(newest.view());

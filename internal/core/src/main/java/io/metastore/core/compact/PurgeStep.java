@@ -28,7 +28,7 @@ import java.util.Optional;
  *
  * <ol>
  *   <li>the version that it replaced, if that is before R: the change hides it from every reader at
- *       R or later;
+ *       R or later. A separate value goes with its header;
  *   <li>the tombstone of a delete before R: for a reader, a tombstone is the same as no version;
  *   <li>the LOG entry, if it is before R: no watch may start there. A page is removed with its last
  *       entry; until then it is rewritten without the removed ones.
@@ -129,7 +129,12 @@ public record PurgeStep(WriteBatch batch, PurgeProgress progress, int entries) {
         .replaced()
         .filter(version -> !Retention.isAlwaysRetained(version, mark))
         .ifPresent(
-            version -> batch.delete(Keyspace.VERSIONS, VersionKey.encode(entry.key(), version)));
+            version -> {
+              batch.delete(Keyspace.VERSIONS, VersionKey.encode(entry.key(), version));
+              if (entry.replacedHeader()) {
+                batch.delete(Keyspace.VALUES, version.encoded());
+              }
+            });
     if (entry.delete() && !Retention.isAlwaysRetained(entry.revision(), mark)) {
       batch.delete(Keyspace.VERSIONS, VersionKey.encode(entry.key(), entry.revision()));
     }

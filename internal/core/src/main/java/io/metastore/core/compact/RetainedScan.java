@@ -8,6 +8,7 @@ import io.metastore.api.storage.StorageView;
 import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.Revision;
+import io.metastore.core.mvcc.SeparateValues;
 import io.metastore.core.mvcc.VersionKey;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -40,6 +41,7 @@ public final class RetainedScan implements AutoCloseable {
     }
   }
 
+  private final StorageView view;
   private final long mark;
   private final long newest;
   private final Cursor versions;
@@ -59,7 +61,7 @@ public final class RetainedScan implements AutoCloseable {
   public RetainedScan(ReadState state, long newest) {
     this.mark = state.compactedRevision();
     this.newest = newest;
-    StorageView view = state.view();
+    view = state.view();
     versions = view.scan(Keyspace.VERSIONS, KeyRange.all(), ScanDirection.FORWARD);
     current = view.scan(Keyspace.CURRENT, KeyRange.all(), ScanDirection.FORWARD);
     version = nextVersion();
@@ -121,9 +123,15 @@ public final class RetainedScan implements AutoCloseable {
     return at().key();
   }
 
-  /** Returns the stored record. The array must not be changed. */
+  /**
+   * Returns the encoded record with its value inside, so that it is the same in every layout. The
+   * array must not be changed.
+   */
   public byte[] value() {
-    return at().value();
+    byte[] row = at().value();
+    return KeyRecord.isHeader(row)
+        ? SeparateValues.inline(view, VersionKey.decode(key()).userKey(), KeyRecord.decode(row))
+        : row;
   }
 
   @Override

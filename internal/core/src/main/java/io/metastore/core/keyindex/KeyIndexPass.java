@@ -173,7 +173,8 @@ public final class KeyIndexPass {
 
   private static KeyBlock.Entry entry(byte[] key, byte[] encodedRecord) {
     KeyRecord record = KeyRecord.decode(encodedRecord);
-    return new KeyBlock.Entry(key, record.metadata(), record.value().size());
+    // A scan does not pass a separate value, so no block is needed to avoid it.
+    return new KeyBlock.Entry(key, record.metadata(), record.isHeader() ? 0 : record.valueLength());
   }
 
   /**

@@ -6,20 +6,18 @@ import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.mvcc.OverlayView;
-import io.metastore.core.mvcc.StoredMessages;
+import io.metastore.core.mvcc.StoreFormat;
 import io.metastore.core.version.ClusterVersion;
 
 /** The {@link ClusterVersion} of a store, in the MEMBER keyspace. Stateless. */
 public final class StoredVersion {
-  private static final byte[] KEY = {3};
+  private static final byte[] KEY = StoreFormat.clusterVersionKey();
 
   private StoredVersion() {}
 
   /** Returns the version, which this release may not support. */
   public static VersionRecord of(StorageView view) {
-    return view.get(Keyspace.MEMBER, KEY)
-        .map(StoredVersion::decode)
-        .orElseGet(ClusterVersion.V2::record);
+    return StoreFormat.clusterVersion(view);
   }
 
   /**
@@ -51,10 +49,5 @@ public final class StoredVersion {
       engine.flush();
     }
     return old;
-  }
-
-  private static VersionRecord decode(byte[] encoded) {
-    return StoredMessages.decode(
-        VersionRecord.parser(), encoded, "the record of the cluster version");
   }
 }

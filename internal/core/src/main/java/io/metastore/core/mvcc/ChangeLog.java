@@ -1,6 +1,7 @@
 package io.metastore.core.mvcc;
 
 import io.metastore.api.storage.Keyspace;
+import io.metastore.core.message.KeyValue;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +51,15 @@ public final class ChangeLog implements AutoCloseable {
     }
 
     @Override
-    KeyRecord record() {
+    KeyValue written() {
+      return withValue(record());
+    }
+
+    private KeyValue withValue(KeyRecord record) {
+      return SeparateValues.keyValue(state.view(), key(), record);
+    }
+
+    private KeyRecord record() {
       boolean inVersions = overwritten;
       Optional<KeyRecord> record = lookUp(inVersions);
       if (record.isEmpty()) {
@@ -83,7 +92,7 @@ public final class ChangeLog implements AutoCloseable {
     }
 
     @Override
-    Optional<KeyRecord> previous() {
+    Optional<KeyValue> previous() {
       // Only a record that a client could read: not one below the compaction mark, even if it still
       // exists.
       long before = revision().main() - 1;
@@ -94,7 +103,8 @@ public final class ChangeLog implements AutoCloseable {
       return Optional.ofNullable(replaced)
           .filter(version -> version.main() <= before)
           .flatMap(this::version)
-          .or(() -> HistoryScan.find(state.view(), key(), before));
+          .or(() -> HistoryScan.find(state.view(), key(), before))
+          .map(this::withValue);
     }
   }
 }

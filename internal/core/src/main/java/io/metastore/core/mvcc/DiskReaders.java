@@ -10,7 +10,8 @@ import java.util.function.BooleanSupplier;
  * kind of work has its own, so that none queues behind another. Thread-safe.
  *
  * @param slow true while the engine has slow reads; the threads are used only then, except that
- *     {@code gets} always checks the permissions for renewals of leases
+ *     {@code gets} always checks the permissions for renewals of leases, and helps a {@link
+ *     ValueLoader}
  * @param gets for single records that clients and watchers need
  * @param scans for ranges and transactions that need little memory
  * @param shortScans for short scans whose usual threads are busy, on any disk
@@ -45,6 +46,11 @@ public record DiskReaders(
   /** Returns true if the member closes, and so cannot wait for the end of a hash. */
   public boolean areClosing() {
     return hashes instanceof ExecutorService pool && pool.isShutdown();
+  }
+
+  /** Returns the same threads for the apply thread, whose reads do not queue behind clients. */
+  DiskReaders ofDrain() {
+    return new DiskReaders(slow, drains, scans, shortScans, hashes, drains, parallelism);
   }
 
   /** Begins a prefetch for a client or a watcher. */

@@ -29,9 +29,6 @@ public final class HistoryScan implements KeyScan {
   /** Number of versions of a key after which a seek costs less than further steps. */
   private static final int STEPS_MAX = 16;
 
-  /** Size of a key's records from which reading its versions costs more than finding them. */
-  private static final int LARGE_BYTES = 2 << 10;
-
   private final StorageView view;
   private final KeyRange range;
   private final long revision;
@@ -47,7 +44,6 @@ public final class HistoryScan implements KeyScan {
   private byte[] key = {};
   private @Nullable KeyRecord record;
   private long storedBytes;
-  private long largeVersions;
 
   /** Opens a scan that reads one part of each record. */
   public HistoryScan(
@@ -83,7 +79,7 @@ public final class HistoryScan implements KeyScan {
   }
 
   /** Like {@link #find}, but only in VERSIONS; null if the key was not live by these. */
-  static @Nullable KeyRecord findVersion(
+  private static @Nullable KeyRecord findVersion(
       StorageView view, byte[] key, long revision, RecordPart part) {
     KeyRange older = VersionKey.upTo(key, revision);
     try (Cursor cursor = view.scan(Keyspace.VERSIONS, older, ScanDirection.BACKWARD)) {
@@ -138,8 +134,7 @@ public final class HistoryScan implements KeyScan {
     for (VersionKey version = pending;
         version != null && Arrays.equals(version.userKey(), key);
         version = pending) {
-      // The size of the version itself would cost a call into the engine.
-      largeVersions += storedBytes >= LARGE_BYTES ? 1 : 0;
+
       if (++steps > STEPS_MAX) {
         if (wanted) {
           record = findVersion(view, key, revision, part);
@@ -170,11 +165,6 @@ public final class HistoryScan implements KeyScan {
 
   private static @Nullable KeyRecord live(byte[] encoded) {
     return KeyRecord.isTombstone(encoded) ? null : KeyRecord.decode(encoded);
-  }
-
-  /** Returns the number of versions so far that belong to keys with large records. */
-  long largeVersions() {
-    return largeVersions;
   }
 
   @Override

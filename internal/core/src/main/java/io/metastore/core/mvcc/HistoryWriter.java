@@ -1,9 +1,11 @@
 package io.metastore.core.mvcc;
 
+import com.google.protobuf.ByteString;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.core.message.BackupVersion;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.value.PackedPuts;
+import io.metastore.core.value.PackedValue;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HistoryWriter {
   private final OverlayView view;
+  private final RecordWriter records;
   private final LeaseTable leases;
   private final long purged;
   private final LongConsumer afterVersion;
@@ -37,6 +40,7 @@ public final class HistoryWriter {
       OverlayView view, LeaseTable leases, long purged, long keys, LongConsumer afterVersion) {
     this.afterVersion = afterVersion;
     this.view = view;
+    this.records = new RecordWriter(view);
     this.leases = leases;
     this.purged = purged;
     this.keys = keys;
@@ -84,10 +88,7 @@ public final class HistoryWriter {
     if (previous != null && previous.modRevision().compareTo(revision) >= 0) {
       return false;
     }
-    if (previous != null) {
-      view.put(
-          Keyspace.VERSIONS, VersionKey.encode(key, previous.modRevision()), previous.encoded());
-    }
+    KeyRecord replaced = previous == null ? null : records.moveToVersions(key, previous);
     long oldLease = previous == null ? 0 : previous.lease();
     if (version.getDeleted()) {
       view.put(Keyspace.VERSIONS, VersionKey.encode(key, revision), KeyRecord.tombstone());
@@ -97,22 +98,31 @@ public final class HistoryWriter {
         keys--;
       }
     } else {
-      KeyRecord record =
-          KeyRecord.of(
-              added.getCreateRevision(),
-              revision,
-              added.getVersion(),
-              added.getLease(),
-              PackedPuts.value(version));
-      view.put(Keyspace.CURRENT, key, record.encoded());
+
+      view.put(Keyspace.CURRENT, key, record(version, revision).encoded());
       leases.move(key, oldLease, existing(added.getLease()));
       keys += previous == null ? 1 : 0;
     }
     if (revision.main() >= purged) {
-      log(revision, key, version.getDeleted(), previous);
+      log(revision, key, version.getDeleted(), replaced);
     }
     afterVersion.accept(revision.main());
     return true;
+  }
+
+  /** Returns the record for CURRENT, after writing a separate value. */
+  private KeyRecord record(BackupVersion version, Revision revision) {
+    KeyValue added = version.getKeyValue();
+    Optional<PackedValue> packed =
+        PackedPuts.packed(version).filter(value -> records.separates(value.length()));
+    KeyRecord record =
+        KeyRecord.of(
+            added.getCreateRevision(),
+            revision,
+            added.getVersion(),
+            added.getLease(),
+            packed.isPresent() ? ByteString.EMPTY : PackedPuts.value(version));
+    return packed.isPresent() ? records.separate(record, packed.get()) : records.toStored(record);
   }
 
   /** Returns a lease, or 0 if it does not exist: etcd keeps such keys, but without their lease. */
@@ -127,7 +137,8 @@ public final class HistoryWriter {
             revision,
             key,
             deleted,
-            deleted ? replaced.or(() -> Optional.of(LogEntry.NOT_RETAINED)) : replaced);
+            deleted ? replaced.or(() -> Optional.of(LogEntry.NOT_RETAINED)) : replaced,
+            previous != null && previous.isHeader());
     view.put(Keyspace.LOG, revision.encoded(), LogPage.encode(List.of(entry)));
   }
 }

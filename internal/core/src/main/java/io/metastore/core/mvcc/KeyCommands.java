@@ -9,6 +9,7 @@ import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.value.PackedPuts;
+import io.metastore.core.value.PackedValue;
 import java.util.Optional;
 
 /**
@@ -43,10 +44,17 @@ public final class KeyCommands {
   public static PutResponse.Builder put(MvccWriter writer, PutRequest request) {
     byte[] key = request.getKey().toByteArray();
     Optional<KeyRecord> previous = writer.current(key);
-    ByteString value =
-        request.getIgnoreValue() ? previous.orElseThrow().value() : PackedPuts.value(request);
+
     long lease = request.getIgnoreLease() ? previous.orElseThrow().lease() : request.getLease();
-    writer.put(key, previous.orElse(null), value, lease);
+    Optional<PackedValue> packed = PackedPuts.packed(request);
+    if (request.getIgnoreValue()) {
+      KeyRecord old = previous.orElseThrow();
+      writer.put(key, old, SeparateValues.value(writer.view(), key, old), lease);
+    } else if (packed.isPresent()) {
+      writer.put(key, previous.orElse(null), packed.get(), lease);
+    } else {
+      writer.put(key, previous.orElse(null), request.getValue(), lease);
+    }
 
     return PutResponse.newBuilder().setHeader(header(writer));
   }

@@ -1,6 +1,5 @@
 package io.metastore.core.mvcc;
 
-import com.google.protobuf.ByteString;
 import io.metastore.core.message.Event;
 import io.metastore.core.message.KeyValue;
 import java.util.Optional;
@@ -62,15 +61,13 @@ public abstract class KeyEvent {
   }
 
   private Event plain() {
-    ByteString wrapped = MvccWriter.wrap(key);
+
     return put
-        ? Event.newBuilder()
-            .setType(Event.EventType.PUT)
-            .setKv(record().toKeyValue(wrapped))
-            .build()
+        ? Event.newBuilder().setType(Event.EventType.PUT).setKv(written()).build()
         : Event.newBuilder()
             .setType(Event.EventType.DELETE)
-            .setKv(KeyValue.newBuilder().setKey(wrapped).setModRevision(revision.main()))
+            .setKv(
+                KeyValue.newBuilder().setKey(MvccWriter.wrap(key)).setModRevision(revision.main()))
             .build();
   }
 
@@ -78,9 +75,7 @@ public abstract class KeyEvent {
     if (put && message.getKv().getVersion() == 1) {
       return message;
     }
-    return previous()
-        .map(old -> message.toBuilder().setPrevKv(old.toKeyValue(message.getKv().getKey())).build())
-        .orElse(message);
+    return previous().map(old -> message.toBuilder().setPrevKv(old).build()).orElse(message);
   }
 
   /** Reads the records of the message without keeping them, on any thread. Returns their size. */
@@ -89,8 +84,8 @@ public abstract class KeyEvent {
   }
 
   /** Returns the new record. Called for puts only. */
-  abstract KeyRecord record();
+  abstract KeyValue written();
 
   /** Returns the record before the change. Not called if a put created the key. */
-  abstract Optional<KeyRecord> previous();
+  abstract Optional<KeyValue> previous();
 }

@@ -51,10 +51,10 @@ public final class KeySizes {
             KeySizesResponse.Entry.newBuilder()
                 .setKey(ByteString.copyFrom(key, 0, Math.min(key.length, KEY_BYTES_MAX)));
         if (at.revision().equals(NEWEST)) {
-          size.setBytes(key.length + valueBytes(current));
+          size.setBytes(key.length + KeyRecord.valueLength(current));
           live = nextCurrent(current);
         } else {
-          size.setHistoryBytes(key.length + valueBytes(versions));
+          size.setHistoryBytes(key.length + KeyRecord.valueLength(versions));
           old = nextVersion(versions);
         }
         bytes += size.getBytes() + size.getHistoryBytes();
@@ -77,12 +77,5 @@ public final class KeySizes {
       return old == null ? live : old;
     }
     return Arrays.compareUnsigned(old.userKey(), live.userKey()) <= 0 ? old : live;
-  }
-
-  private static int valueBytes(Cursor records) {
-    byte[] head = records.valuePrefix(KeyRecord.METADATA_BYTES_MAX);
-    return KeyRecord.isTombstone(head)
-        ? 0
-        : records.valueLength() - KeyRecord.decode(head).metadata().length;
   }
 }

@@ -10,10 +10,16 @@ import org.jspecify.annotations.Nullable;
  * @param key the changed user key
  * @param delete true if the key was deleted
  * @param replaced revision of the key's previous record in VERSIONS; empty if there was none
+ * @param replacedHeader true if that record is a header, so that its purge deletes a row of VALUES
  */
 // Every change makes one, and nothing compares them, so the array is not wrapped.
 @SuppressWarnings("ArrayRecordComponent")
-public record LogEntry(Revision revision, byte[] key, boolean delete, Optional<Revision> replaced) {
+public record LogEntry(
+    Revision revision,
+    byte[] key,
+    boolean delete,
+    Optional<Revision> replaced,
+    boolean replacedHeader) {
   /** Stands for a replaced version that the store from which the history came did not retain. */
   static final Revision NOT_RETAINED = new Revision(0, 0);
 
@@ -30,10 +36,12 @@ public record LogEntry(Revision revision, byte[] key, boolean delete, Optional<R
         revision,
         key,
         false,
-        replaced == null ? Optional.empty() : Optional.of(replaced.modRevision()));
+        replaced == null ? Optional.empty() : Optional.of(replaced.modRevision()),
+        replaced != null && replaced.isHeader());
   }
 
   static LogEntry delete(Revision revision, byte[] key, KeyRecord replaced) {
-    return new LogEntry(revision, key, true, Optional.of(replaced.modRevision()));
+    return new LogEntry(
+        revision, key, true, Optional.of(replaced.modRevision()), replaced.isHeader());
   }
 }

@@ -18,10 +18,10 @@ import java.util.Optional;
  * <p>The key of a page is the revision of its <b>last</b> entry. A scan from a revision therefore
  * begins at the page that contains it, and has to skip the earlier entries of that page.
  *
- * <p>The encoding of an entry consists of its kind; the main revision, as the difference to the
- * previous entry's; the sub revision; unless the entry created its key, the revision that it
- * replaced, as the difference of the main revisions and a sub revision; and the key after its
- * length. All numbers are varints.
+ * <p>The encoding of an entry consists of its kind, which also says whether it replaced a header;
+ * the main revision, as the difference to the previous entry's; the sub revision; unless the entry
+ * created its key, the revision that it replaced, as the difference of the main revisions and a sub
+ * revision; and the key after its length. All numbers are varints.
  *
  * <p>An entry never changes, and a page never mixes entries of two {@linkplain OverlayView#spill
  * spills}. So whole pages are published or taken back.
@@ -35,6 +35,8 @@ public final class LogPage {
   private static final int CREATE = 0;
   private static final int UPDATE = 1;
   private static final int DELETE = 2;
+  private static final int UPDATE_OF_HEADER = 3;
+  private static final int DELETE_OF_HEADER = 4;
 
   // The kind, two revisions of a varint64 and a varint32 each, and the length of the key.
   private static final int ENTRY_BYTES_MAX = 1 + 2 * (10 + 5) + 5;
@@ -54,7 +56,7 @@ public final class LogPage {
       long main = 0;
       while (!in.isAtEnd()) {
         int kind = in.readUInt32();
-        if (kind < CREATE || kind > DELETE) {
+        if (kind < CREATE || kind > DELETE_OF_HEADER) {
           throw new StorageException("a page of the change log has an entry of kind " + kind);
         }
         main += in.readUInt64();
@@ -63,7 +65,9 @@ public final class LogPage {
             kind == CREATE
                 ? Optional.empty()
                 : Optional.of(new Revision(main - in.readUInt64(), in.readUInt32()));
-        entries.add(new LogEntry(revision, in.readByteArray(), kind == DELETE, replaced));
+        boolean delete = kind == DELETE || kind == DELETE_OF_HEADER;
+        entries.add(
+            new LogEntry(revision, in.readByteArray(), delete, replaced, kind >= UPDATE_OF_HEADER));
       }
     } catch (IOException e) {
       throw new StorageException("a page of the change log is damaged: " + e.getMessage(), e);
@@ -128,6 +132,9 @@ public final class LogPage {
   }
 
   private static int kind(LogEntry entry) {
+    if (entry.replacedHeader()) {
+      return entry.delete() ? DELETE_OF_HEADER : UPDATE_OF_HEADER;
+    }
     if (entry.delete()) {
       return DELETE;
     }

@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.WriteBatch;
+import io.metastore.core.value.PackedValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +35,7 @@ public final class MvccWriter implements ReadState {
   private final SpillLimit limit;
   private final OperationCounts counts;
   private final OverlayView view;
+  private final RecordWriter records;
   private final RecordCache cache;
   private final PublishedView base;
   private final LeaseTable leases;
@@ -67,6 +69,7 @@ public final class MvccWriter implements ReadState {
     this.replyRoom = replyRoom;
     this.counts = counts;
     this.view = view;
+    this.records = new RecordWriter(view);
     this.cache = cache;
     this.leases = new LeaseTable(view);
     this.baseRevision = before.revision();
@@ -150,6 +153,11 @@ public final class MvccWriter implements ReadState {
   @Override
   public long compactedRevision() {
     return compactedRevision;
+  }
+
+  @Override
+  public DiskReaders diskReaders() {
+    return view.readers().ofDrain();
   }
 
   @Override
@@ -287,26 +295,46 @@ public final class MvccWriter implements ReadState {
    * @param lease id of an existing lease, or 0 for none
    */
   void put(byte[] key, @Nullable KeyRecord previous, ByteString value, long lease) {
-    operations++;
-    counts.put((long) key.length + value.size(), revision + 1);
+    if (records.separates(value.size())) {
+      put(key, previous, PackedValue.pack(value), lease);
+    } else {
+      write(key, previous, nextRecord(previous, value, lease), null);
+    }
+  }
+
+  /** Like the other {@code put}, for a value that is packed already. */
+  void put(byte[] key, @Nullable KeyRecord previous, PackedValue value, long lease) {
+    if (records.separates(value.length())) {
+      KeyRecord header = records.separate(nextRecord(previous, ByteString.EMPTY, lease), value);
+      write(key, previous, header, value);
+    } else {
+      put(key, previous, value.unpack(), lease);
+    }
+  }
+
+  private KeyRecord nextRecord(@Nullable KeyRecord previous, ByteString value, long lease) {
     Revision modRevision = nextChange();
-    KeyRecord record =
-        KeyRecord.of(
-            previous == null ? modRevision.main() : previous.createRevision(),
-            modRevision,
-            previous == null ? 1 : previous.version() + 1,
-            lease,
-            value);
+    return KeyRecord.of(
+        previous == null ? modRevision.main() : previous.createRevision(),
+        modRevision,
+        previous == null ? 1 : previous.version() + 1,
+        lease,
+        value);
+  }
+
+  private void write(
+      byte[] key, @Nullable KeyRecord previous, KeyRecord record, @Nullable PackedValue separate) {
+    operations++;
+    counts.put((long) key.length + record.valueLength(), revision + 1);
+    KeyRecord replaced = previous == null ? null : records.moveToVersions(key, previous);
     if (previous == null) {
       keys++;
-    } else {
-      moveToVersions(key, previous);
     }
     view.put(Keyspace.CURRENT, key, record.encoded());
     cache.put(key, record);
-    leases.move(key, previous == null ? 0 : previous.lease(), lease);
-    view.addLogEntry(LogEntry.put(modRevision, key, previous));
-    addChange(new Change(key, modRevision, record, previous));
+    leases.move(key, previous == null ? 0 : previous.lease(), record.lease());
+    view.addLogEntry(LogEntry.put(record.modRevision(), key, replaced));
+    addChange(Change.put(key, record, separate, previous));
     spillIfLarge();
   }
 
@@ -317,14 +345,14 @@ public final class MvccWriter implements ReadState {
    */
   void delete(byte[] key, KeyRecord previous) {
     Revision modRevision = nextChange();
-    moveToVersions(key, previous);
+    KeyRecord replaced = records.moveToVersions(key, previous);
     view.delete(Keyspace.CURRENT, key);
     cache.remove(key);
     leases.move(key, previous.lease(), 0);
     view.put(Keyspace.VERSIONS, VersionKey.encode(key, modRevision), KeyRecord.tombstone());
-    view.addLogEntry(LogEntry.delete(modRevision, key, previous));
+    view.addLogEntry(LogEntry.delete(modRevision, key, replaced));
     if (changesBytes <= CHANGES_BYTES_MAX) {
-      addChange(new Change(key, modRevision, null, beforeRevision(key, previous)));
+      addChange(Change.delete(key, modRevision, beforeRevision(key, previous)));
     }
     keys--;
     spillIfLarge();
@@ -354,10 +382,6 @@ public final class MvccWriter implements ReadState {
 
   private Revision nextChange() {
     return new Revision(revision + 1, sub++);
-  }
-
-  private void moveToVersions(byte[] key, KeyRecord old) {
-    view.put(Keyspace.VERSIONS, VersionKey.encode(key, old.modRevision()), old.encoded());
   }
 
   /** Ends a command. The revision increases if the command changed something. */

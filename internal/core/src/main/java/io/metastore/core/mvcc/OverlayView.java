@@ -5,6 +5,7 @@ import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.ScanDirection;
 import io.metastore.api.storage.StorageEngine;
+import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.digest.ChangeDigests;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Belongs to the apply thread. Does not own the view that it is created with.
  */
-public final class OverlayView implements StorageView {
+public final class OverlayView implements StorageView, DamageListener {
   /** Value of a deleted key in the overlay. Another empty array is an empty value. */
   private static final byte[] DELETED = {};
 
@@ -102,6 +103,17 @@ public final class OverlayView implements StorageView {
     readers = threads;
   }
 
+  DiskReaders readers() {
+    return readers;
+  }
+
+  @Override
+  public void damaged(StorageException damage, Consumer<StorageView> read) {
+    if (base instanceof DamageListener listener) {
+      listener.damaged(damage, read);
+    }
+  }
+
   void prefetch(Consumer<Prefetch> needs, RecordCache cache) {
     if (readers.areNeeded()) {
       Prefetch records = readers.forDrain(base, cache);
@@ -123,11 +135,16 @@ public final class OverlayView implements StorageView {
 
   /** Writes a key. The arrays must not be changed afterwards. */
   public void put(Keyspace keyspace, byte[] key, byte[] value) {
-    writtenTo(keyspace).put(key, value);
-    count(key.length + value.length);
+    putUndigested(keyspace, key, value);
     if (digests != null) {
       digests.put(keyspace, key, value);
     }
+  }
+
+  /** Writes a row that may differ between members. It is in no digest. */
+  void putUndigested(Keyspace keyspace, byte[] key, byte[] value) {
+    writtenTo(keyspace).put(key, value);
+    count(key.length + value.length);
   }
 
   /** Deletes a key. */
@@ -192,6 +209,13 @@ public final class OverlayView implements StorageView {
       return base.get(keyspace, key);
     }
     return isDeleted(value) ? Optional.empty() : Optional.of(value);
+  }
+
+  @Override
+  public List<Optional<byte[]>> getAll(Keyspace keyspace, List<byte[]> keys) {
+    return written.containsKey(keyspace)
+        ? StorageView.super.getAll(keyspace, keys)
+        : base.getAll(keyspace, keys);
   }
 
   @Override

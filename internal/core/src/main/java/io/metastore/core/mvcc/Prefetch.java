@@ -17,6 +17,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -47,6 +48,7 @@ public final class Prefetch {
   private final Predicate<byte[]> isKnown;
   private final List<LongSupplier> reads = new ArrayList<>();
   private final Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
+  private final Set<byte[]> keysWithValues = new TreeSet<>(Arrays::compareUnsigned);
   private final Set<Long> leases = new TreeSet<>();
   private long keyBytes;
 
@@ -69,14 +71,36 @@ public final class Prefetch {
     }
   }
 
-  /** Adds a key, or the first keys of a range. */
-  public void addRange(ByteString key, ByteString rangeEnd) {
-    if (KeyRanges.isSingle(rangeEnd)) {
+  /** Adds a key, or the first keys of a range; with {@code values} also their separate values. */
+  public void addRange(ByteString key, ByteString rangeEnd, boolean values) {
+    if (KeyRanges.isSingle(rangeEnd) && values) {
+      addKeyWithValue(key.toByteArray());
+    } else if (KeyRanges.isSingle(rangeEnd)) {
       addKey(key.toByteArray());
     } else if (keyBytes < KEY_BYTES_MAX) {
       keyBytes += key.size() + rangeEnd.size();
-      addFirstRows(Keyspace.CURRENT, KeyRanges.of(key, rangeEnd), row -> row.value().length);
+      addFirstRows(
+          Keyspace.CURRENT,
+          KeyRanges.of(key, rangeEnd),
+          row -> values ? readValue(row.value()) : row.value().length);
     }
+  }
+
+  private void addKeyWithValue(byte[] key) {
+    if (keyBytes < KEY_BYTES_MAX && keysWithValues.add(key)) {
+      keyBytes += key.length;
+      keys.add(key);
+      addUnlessCached(
+          () -> SeparateValues.isCached(view, key),
+          () -> key.length + view.get(Keyspace.CURRENT, key).map(this::readValue).orElse(0L));
+    }
+  }
+
+  /** Reads the separate value of a record, if it has one. Returns the size of both. */
+  private long readValue(byte[] encoded) {
+    KeyRecord record = KeyRecord.decode(encoded);
+    return encoded.length
+        + (record.isHeader() ? read(Keyspace.VALUES, SeparateValues.key(record)) : 0);
   }
 
   /** Adds the record of a lease; 0 stands for none. */
@@ -101,15 +125,19 @@ public final class Prefetch {
   }
 
   private void addRow(Keyspace keyspace, byte[] key) {
+    addUnlessCached(() -> view.isCached(keyspace, key), () -> read(keyspace, key));
+  }
+
+  private void addUnlessCached(BooleanSupplier probe, LongSupplier read) {
     // A probe that misses costs as much as a hand-over, so the first miss is the last.
-    if (!reads.isEmpty() || !isCached(keyspace, key)) {
-      reads.add(() -> read(keyspace, key));
+    if (!reads.isEmpty() || !isCached(probe)) {
+      reads.add(read);
     }
   }
 
-  private boolean isCached(Keyspace keyspace, byte[] key) {
+  private static boolean isCached(BooleanSupplier probe) {
     try {
-      return view.isCached(keyspace, key);
+      return probe.getAsBoolean();
     } catch (RuntimeException e) {
       LOG.debug("a probe failed; the caller may not need its record", e);
       return false;

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class PublishedView implements AutoCloseable, ReadState {
   private final StoreState state;
   private final StorageView storage;
+  private final DiskReaders diskReaders;
   private final KnownCounts knownCounts;
   // Shared by all views of the store.
   private final AtomicBoolean keyIndexWanted;
@@ -22,28 +23,34 @@ public final class PublishedView implements AutoCloseable, ReadState {
 
   /** Creates the first view of a store. The caller holds it and must close it. */
   public PublishedView(StoreState state, StorageView storage) {
-    this(state, storage, new KnownCounts(), new AtomicBoolean());
+    this(state, storage, DiskReaders.NONE);
+  }
+
+  PublishedView(StoreState state, StorageView storage, DiskReaders diskReaders) {
+    this(state, storage, diskReaders, new KnownCounts(), new AtomicBoolean());
   }
 
   private PublishedView(
       StoreState state,
       StorageView storage,
+      DiskReaders diskReaders,
       KnownCounts knownCounts,
       AtomicBoolean keyIndexWanted) {
     this.state = state;
     this.storage = storage;
+    this.diskReaders = diskReaders;
     this.knownCounts = knownCounts;
     this.keyIndexWanted = keyIndexWanted;
   }
 
   /** Returns a later view of the same store. The caller holds it and must close it. */
   public PublishedView next(StoreState later, StorageView laterStorage) {
-    return new PublishedView(later, laterStorage, knownCounts, keyIndexWanted);
+    return new PublishedView(later, laterStorage, diskReaders, knownCounts, keyIndexWanted);
   }
 
   /** Returns a view that is not published, and so must not share its counts. */
   PublishedView unpublished(StoreState own, StorageView ownStorage) {
-    return new PublishedView(own, ownStorage, new KnownCounts(), keyIndexWanted);
+    return new PublishedView(own, ownStorage, diskReaders, new KnownCounts(), keyIndexWanted);
   }
 
   /** Returns the revision, the compaction mark and the applied position of this view. */
@@ -70,6 +77,11 @@ public final class PublishedView implements AutoCloseable, ReadState {
   @Override
   public long compactedRevision() {
     return state.compactedRevision();
+  }
+
+  @Override
+  public DiskReaders diskReaders() {
+    return diskReaders;
   }
 
   @Override

@@ -33,6 +33,9 @@ public interface ReadState {
    */
   long compactedRevision();
 
+  /** Returns the threads that help to load values. */
+  DiskReaders diskReaders();
+
   /** Returns the cache of the store's counts. */
   KnownCounts knownCounts();
 

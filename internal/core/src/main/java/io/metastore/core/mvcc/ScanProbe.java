@@ -38,24 +38,37 @@ public final class ScanProbe {
             && request.getSortTarget() == RangeRequest.SortTarget.KEY
             && !KeyRanges.filters(request);
     boolean descends = request.getSortOrder() == RangeRequest.SortOrder.DESCEND;
+    boolean values =
+        !request.getCountOnly()
+            && (!request.getKeysOnly() || request.getSortTarget() == RangeRequest.SortTarget.VALUE);
     return keys.isEmpty()
         || (fits(
                 Keyspace.CURRENT,
                 keys,
                 descends ? ScanDirection.BACKWARD : ScanDirection.FORWARD,
-                page ? request.getLimit() : ROWS_MAX)
-            && (request.getRevision() <= 0 || fits(Keyspace.VERSIONS, VersionKey.of(keys))));
+                page ? request.getLimit() : ROWS_MAX,
+                values)
+            && (request.getRevision() <= 0
+                || fits(
+                    Keyspace.VERSIONS,
+                    VersionKey.of(keys),
+                    ScanDirection.FORWARD,
+                    ROWS_MAX,
+                    values)));
   }
 
   /** Returns true if the request is still short with all rows of a range. */
   boolean fits(Keyspace keyspace, KeyRange range) {
-    return fits(keyspace, range, ScanDirection.FORWARD, ROWS_MAX);
+    return fits(keyspace, range, ScanDirection.FORWARD, ROWS_MAX, false);
   }
 
-  private boolean fits(Keyspace keyspace, KeyRange range, ScanDirection direction, long limit) {
+  /** With {@code values}, a record counts with its separate value. */
+  private boolean fits(
+      Keyspace keyspace, KeyRange range, ScanDirection direction, long limit, boolean values) {
     try (Cursor cursor = view.scan(keyspace, range, direction)) {
       for (int passed = 0; passed <= limit && cursor.next(); passed++) {
-        bytes += cursor.key().length + cursor.valueLength();
+        bytes +=
+            cursor.key().length + (values ? KeyRecord.valueLength(cursor) : cursor.valueLength());
         if (++rows > ROWS_MAX || bytes > BYTES_MAX) {
           return false;
         }

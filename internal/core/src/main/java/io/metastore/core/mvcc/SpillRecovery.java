@@ -20,7 +20,7 @@ import java.util.Optional;
  * <ol>
  *   <li>the record of the state's revision returns from VERSIONS to CURRENT; if there was none, the
  *       key is removed from CURRENT;
- *   <li>newer versions are removed;
+ *   <li>newer versions are removed, with their separate values;
  *   <li>the key is detached from the leases of newer versions and attached to the lease of the
  *       restored one.
  * </ol>
@@ -94,12 +94,12 @@ public final class SpillRecovery {
     view.get(Keyspace.CURRENT, key)
         .map(KeyRecord::decode)
         .filter(record -> record.modRevision().main() > revision)
-        .ifPresent(record -> detach(key, record));
+        .ifPresent(record -> takeBack(key, record));
     KeyRange newer = VersionKey.after(key, revision);
     try (Cursor versions = view.scan(Keyspace.VERSIONS, newer, ScanDirection.FORWARD)) {
       while (versions.next()) {
         if (!KeyRecord.isTombstone(versions.value())) {
-          detach(key, KeyRecord.decode(versions.value()));
+          takeBack(key, KeyRecord.decode(versions.value()));
         }
         batch.delete(Keyspace.VERSIONS, versions.key());
       }
@@ -108,7 +108,10 @@ public final class SpillRecovery {
         .ifPresentOrElse(record -> restore(key, record), () -> batch.delete(Keyspace.CURRENT, key));
   }
 
-  private void detach(byte[] key, KeyRecord record) {
+  private void takeBack(byte[] key, KeyRecord record) {
+    if (record.isHeader()) {
+      batch.delete(Keyspace.VALUES, SeparateValues.key(record));
+    }
     if (record.lease() != 0) {
       batch.delete(Keyspace.LEASE, LeaseTable.attachment(record.lease(), key));
     }

@@ -36,19 +36,18 @@ public final class StoreClearing {
    */
   public byte[] step(byte[] after, int keysMax) {
     KeyRange rest = after.length == 0 ? KeyRange.all() : KeyRange.from(next(after));
-    List<byte[]> keys = rows(Keyspace.CURRENT, rest, keysMax);
+    List<byte[]> keys = takeRecords(Keyspace.CURRENT, rest, keysMax);
     keys.forEach(key -> view.delete(Keyspace.CURRENT, key));
     boolean complete = keys.size() < keysMax;
     KeyRange done =
         new KeyRange(rest.from(), complete ? Optional.empty() : Optional.of(next(keys.getLast())));
-    rows(Keyspace.VERSIONS, VersionKey.of(done), Integer.MAX_VALUE)
+    takeRecords(Keyspace.VERSIONS, VersionKey.of(done), Integer.MAX_VALUE)
         .forEach(row -> view.discard(Keyspace.VERSIONS, row));
     if (!complete) {
       return keys.getLast();
     }
-    rows(Keyspace.LOG, KeyRange.all(), Integer.MAX_VALUE)
-        .forEach(row -> view.discard(Keyspace.LOG, row));
-    rows(Keyspace.LEASE, KeyRange.all(), Integer.MAX_VALUE).forEach(this::removeLease);
+    rows(Keyspace.LOG).forEach(row -> view.discard(Keyspace.LOG, row));
+    rows(Keyspace.LEASE).forEach(this::removeLease);
     return new byte[0];
   }
 
@@ -57,11 +56,23 @@ public final class StoreClearing {
     return Arrays.copyOf(key, key.length + 1);
   }
 
-  private List<byte[]> rows(Keyspace keyspace, KeyRange range, int rowsMax) {
+  private List<byte[]> rows(Keyspace keyspace) {
+    List<byte[]> rows = new ArrayList<>();
+    try (Cursor cursor = view.scan(keyspace, KeyRange.all(), ScanDirection.FORWARD)) {
+      while (cursor.next()) {
+        rows.add(cursor.key());
+      }
+    }
+    return rows;
+  }
+
+  /** Returns the first rows of a range of records, and removes their separate values. */
+  private List<byte[]> takeRecords(Keyspace keyspace, KeyRange range, int rowsMax) {
     List<byte[]> rows = new ArrayList<>();
     try (Cursor cursor = view.scan(keyspace, range, ScanDirection.FORWARD)) {
       while (rows.size() < rowsMax && cursor.next()) {
         rows.add(cursor.key());
+        SeparateValues.namedBy(cursor).ifPresent(value -> view.discard(Keyspace.VALUES, value));
       }
     }
     return rows;

@@ -5,6 +5,8 @@ import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
+import io.metastore.core.message.VersionRecord;
+import io.metastore.core.version.ClusterVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
@@ -22,6 +24,21 @@ public final class StoreFormat {
   private static final byte[] RELEASE_KEY = "release".getBytes(StandardCharsets.US_ASCII);
 
   private StoreFormat() {}
+
+  /** Returns the key of the cluster version in MEMBER. */
+  public static byte[] clusterVersionKey() {
+    return new byte[] {3};
+  }
+
+  /** Returns the cluster version of a store, which decides on the layout of new records. */
+  public static VersionRecord clusterVersion(StorageView view) {
+    return view.get(Keyspace.MEMBER, clusterVersionKey())
+        .map(
+            row ->
+                StoredMessages.decode(
+                    VersionRecord.parser(), row, "the record of the cluster version"))
+        .orElseGet(ClusterVersion.V2::record);
+  }
 
   /** Reads the state of a store of today's format. */
   static StoreState state(StorageView view) {

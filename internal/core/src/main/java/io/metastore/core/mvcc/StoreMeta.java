@@ -115,9 +115,14 @@ public final class StoreMeta {
    * @throws io.metastore.api.storage.StorageException if the store is damaged or of a newer release
    */
   public static PublishedView publish(StorageEngine engine) {
+    return publish(engine, DiskReaders.NONE);
+  }
+
+  /** Like {@link #publish(StorageEngine)}, for a view whose values several threads may load. */
+  public static PublishedView publish(StorageEngine engine, DiskReaders diskReaders) {
     StorageView view = engine.view();
     try {
-      return new PublishedView(StoreFormat.state(view), view);
+      return new PublishedView(StoreFormat.state(view), view, diskReaders);
     } catch (RuntimeException e) {
       view.close();
       throw e;

@@ -6,7 +6,9 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.ExtensionRegistryLite;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeRequest;
+import io.metastore.core.mvcc.LazyKeyValue;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.ValueLoader;
 import io.metastore.core.mvcc.range.RangeScan;
 import io.metastore.core.reply.LargeReplies.Use;
 import java.io.IOException;
@@ -24,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * elements of the repeated field that they belong to.
  *
  * <p>The first pass measures the list. It keeps the pieces if the list is short and there is
- * memory, and a second pass reads them again otherwise.
+ * memory, and a second pass reads them again otherwise. Only a pass that keeps or sends a piece
+ * loads its separate values.
  *
  * <p>Not thread-safe, but one thread may hand it to another.
  */
@@ -75,14 +78,14 @@ final class DeferredList {
 
   /** Takes one step of the first pass. Returns true if that was the last step. */
   boolean measure() {
-    List<KeyValue> piece = new ArrayList<>();
+    List<LazyKeyValue> piece = new ArrayList<>();
     long size =
         read(
             keeping ? PIECE_BYTES : STEP_BYTES,
             kv -> {
               records++;
-              largestRecordBytes = Math.max(largestRecordBytes, kv.getSerializedSize());
-              lastKey = kv.getKey();
+              largestRecordBytes = Math.max(largestRecordBytes, kv.serializedSize());
+              lastKey = kv.key();
               if (keeping) {
                 piece.add(kv);
               }
@@ -98,7 +101,7 @@ final class DeferredList {
   }
 
   /** Keeps a piece, or gives up all pieces if this one does not fit. */
-  private void keep(List<KeyValue> piece, long size) {
+  private void keep(List<LazyKeyValue> piece, long size) {
     keeping = bytes + size <= KEPT_BYTES_MAX && reply.reserve(size, Use.PART_OF_LARGE_REPLY);
     if (keeping) {
       kept.add(encode(piece, size));
@@ -120,23 +123,25 @@ final class DeferredList {
       reply.release(piece.length);
       return piece;
     }
-    List<KeyValue> piece = new ArrayList<>();
+    List<LazyKeyValue> piece = new ArrayList<>();
     long size = read(PIECE_BYTES, piece::add);
+    byte[] encoded = encode(piece, size);
     if (scan == null) {
       closeView();
     }
-    return encode(piece, size);
+    return encoded;
   }
 
   /** Reads records until they reach a size, or the pass ends. Returns their encoded size. */
-  private long read(int bytesWanted, Consumer<KeyValue> consumer) {
+  private long read(int bytesWanted, Consumer<LazyKeyValue> consumer) {
     if (scan == null) {
       scan = RangeScan.open(Objects.requireNonNull(view, "view"), request, sortBytesMax);
     }
     long size = 0;
-    for (KeyValue kv = scan.next(); kv != null; kv = scan.next()) {
+    for (LazyKeyValue kv = scan.next(); kv != null; kv = scan.next()) {
       consumer.accept(kv);
-      size += CodedOutputStream.computeMessageSize(field, kv);
+      int entryBytes = kv.serializedSize();
+      size += CodedOutputStream.computeUInt32Size(field, entryBytes) + entryBytes;
       if (size >= bytesWanted) {
         return size;
       }
@@ -147,11 +152,11 @@ final class DeferredList {
     return size;
   }
 
-  private byte[] encode(List<KeyValue> piece, long size) {
+  private byte[] encode(List<LazyKeyValue> piece, long size) {
     byte[] encoded = new byte[Math.toIntExact(size)];
     CodedOutputStream out = CodedOutputStream.newInstance(encoded);
     try {
-      for (KeyValue kv : piece) {
+      for (KeyValue kv : ValueLoader.load(Objects.requireNonNull(view, "view"), piece)) {
         out.writeMessage(field, kv);
       }
     } catch (IOException e) {

@@ -9,11 +9,14 @@ import io.metastore.core.message.RangeRequest.SortTarget;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.mvcc.KeyRanges;
+import io.metastore.core.mvcc.LazyKeyValue;
 import io.metastore.core.mvcc.ReadState;
+import io.metastore.core.mvcc.ValueLoader;
 import io.metastore.core.mvcc.range.RangeCollector;
 import io.metastore.core.mvcc.range.RangeReader;
 import io.metastore.core.mvcc.range.RangeScan;
 import io.metastore.core.reply.LargeReplies.Use;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -112,36 +115,39 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
       return request;
     }
     long before = inlineBytes;
-    KeyValue next;
+    List<LazyKeyValue> taken = new ArrayList<>();
+    LazyKeyValue next;
     long sortBytesMax = replies.limits().sortBytesMax() / LargeReplies.SORT_FACTOR;
     try (RangeScan scan = RangeScan.open(state, request, sortBytesMax)) {
       for (next = scan.next(); next != null && take(next); next = scan.next()) {
-        response.addKvs(next);
+        taken.add(next);
       }
       if (next == null) {
-        response.setCount(scan.count()).setMore(scan.more());
+        response
+            .addAllKvs(ValueLoader.load(state, taken))
+            .setCount(scan.count())
+            .setMore(scan.more());
         return null;
       }
     }
-    largestRecordBytes = Math.max(largestRecordBytes, next.getSerializedSize());
-    int read = response.getKvsCount();
+    largestRecordBytes = Math.max(largestRecordBytes, next.serializedSize());
+    int read = taken.size();
     if (read > 0
         && canContinue(request)
-        && held.reserve(next.getKey().size(), Use.PART_OF_LARGE_REPLY)) {
-      response.setCount(read);
+        && held.reserve(next.key().size(), Use.PART_OF_LARGE_REPLY)) {
+      response.addAllKvs(ValueLoader.load(state, taken)).setCount(read);
       long limit = request.getLimit() > 0 ? request.getLimit() - read : 0;
-      return request.toBuilder().setKey(next.getKey()).setLimit(limit).build();
+      return request.toBuilder().setKey(next.key()).setLimit(limit).build();
     }
-    response.clearKvs();
+
     held.release(counted(inlineBytes) - counted(before));
     inlineBytes = before;
     return request;
   }
 
   /** Takes the memory for a record in the message. Returns false if there is none. */
-  private boolean take(KeyValue kv) {
-    long after =
-        inlineBytes + kv.getKey().size() + kv.getValue().size() + ReplyLimit.OBJECT_OVERHEAD_BYTES;
+  private boolean take(LazyKeyValue entry) {
+    long after = inlineBytes + entry.bytes() + ReplyLimit.OBJECT_OVERHEAD_BYTES;
     Use use = after <= SMALL_BYTES_MAX ? Use.SMALL_REPLY : Use.WHOLE_REPLY;
     if (after > INLINE_BYTES_MAX
         || (after > FREE_BYTES && !held.reserve(counted(after) - counted(inlineBytes), use))) {

@@ -3,11 +3,13 @@ package io.metastore.core.watch;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.message.Event;
+import io.metastore.core.mvcc.Change;
 import io.metastore.core.mvcc.KeyEvent;
 import io.metastore.core.mvcc.PublishedView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Hub thread: reads the mailbox, offers changes to synced watchers, and decides which watchers are
@@ -105,10 +107,14 @@ final class Dispatcher {
     if (published.through() <= position) {
       return;
     }
-    List<KeyEvent> events = new ArrayList<>(published.changes().size());
+    List<Change> events = new ArrayList<>(published.changes().size());
     published.changes().stream()
         .filter(change -> change.revision().main() > position)
         .forEach(events::add);
+    if (!loadPrevious(events, this::isPreviousWanted)) {
+      readGap(published.through());
+      return;
+    }
     while (position < published.through()) {
       Matching matching = new Matching(synced);
       if (events.stream().allMatch(event -> add(matching, event))) {
@@ -116,6 +122,29 @@ final class Dispatcher {
       }
     }
     recent.add(published.through(), events, published.bytes());
+  }
+
+  private boolean isPreviousWanted(Change change) {
+    List<Subscriber> covering = new ArrayList<>();
+    synced.match(change.key(), covering::add);
+    return covering.stream().anyMatch(one -> one.wantsPrevious() && one.wants(change));
+  }
+
+  /** Loads the previous values that are wanted and not in memory. Returns false at damage. */
+  private boolean loadPrevious(List<Change> changes, Predicate<Change> wanted) {
+    List<Change> lacking = changes.stream().filter(Change::lacksPrevious).filter(wanted).toList();
+    if (lacking.isEmpty()) {
+      return true;
+    }
+    try (PublishedView view = views.acquire()) {
+      Change.loadPrevious(view, lacking);
+      return true;
+    } catch (StorageException e) {
+      if (!e.isDamage()) {
+        throw e;
+      }
+      return false;
+    }
   }
 
   /**
@@ -230,7 +259,12 @@ final class Dispatcher {
     List<Event> missed = new ArrayList<>();
     long bytes = 0;
     if (next <= position) {
-      for (KeyEvent event : recent.events(watch)) {
+      List<Change> changes = recent.events(watch);
+      if (watch.wantsPrevious() && !loadPrevious(changes, change -> true)) {
+        catchUp.add(watch);
+        return;
+      }
+      for (KeyEvent event : changes) {
         Event message = event.message(watch.wantsPrevious());
         missed.add(message);
         bytes += message.getSerializedSize();

@@ -1,6 +1,6 @@
 package io.metastore.core.watch;
 
-import io.metastore.core.mvcc.KeyEvent;
+import io.metastore.core.mvcc.Change;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -14,7 +14,7 @@ final class RecentChanges {
   private static final long BYTES_MAX = 4L << 20;
   private static final int EVENTS_MAX = 8192;
 
-  private record Batch(long through, List<KeyEvent> events, long bytes) {}
+  private record Batch(long through, List<Change> events, long bytes) {}
 
   private final Deque<Batch> batches = new ArrayDeque<>();
   // All changes from this revision on are held.
@@ -35,7 +35,7 @@ final class RecentChanges {
   }
 
   /** Adds the changes that follow the present ones, up to a revision. */
-  void add(long through, List<KeyEvent> events, long size) {
+  void add(long through, List<Change> events, long size) {
     batches.addLast(new Batch(through, events, size));
     bytes += size;
     count += events.size();
@@ -53,11 +53,11 @@ final class RecentChanges {
   }
 
   /** Returns the changes that a watcher has not received yet. */
-  List<KeyEvent> events(Watcher watch) {
-    List<KeyEvent> found = new ArrayList<>();
+  List<Change> events(Watcher watch) {
+    List<Change> found = new ArrayList<>();
     for (Batch batch : batches) {
       if (batch.through() >= watch.next) {
-        for (KeyEvent event : batch.events()) {
+        for (Change event : batch.events()) {
           if (watch.wants(event) && watch.covers(event.key())) {
             found.add(event);
           }

@@ -26,10 +26,13 @@ import io.metastore.core.message.MirrorCommand;
 import io.metastore.core.message.MirrorPiece;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.PutRequest;
+import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.LoggedChanges;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.SeparateValues;
 import io.metastore.core.mvcc.SpillLimit;
 import io.metastore.core.mvcc.SpillRecovery;
+import io.metastore.core.mvcc.ValueInvariant;
 import io.metastore.testkit.storage.Seed;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -92,7 +95,8 @@ final class SpillTest {
           Texts.put(
               PutRequest.newBuilder()
                   .setKey(Texts.bytes(key))
-                  .setValue(Texts.bytes("v" + random.nextInt()))
+                  .setValue(
+                      Texts.bytes(("v" + random.nextInt()).repeat(random.nextBoolean() ? 1 : 500)))
                   .setLease(lease));
     };
   }
@@ -115,14 +119,23 @@ final class SpillTest {
   private static List<String> dump(StorageView view) {
     // A spill ends a page of LOG, so the pages may differ. Their entries must not.
     List<String> lines = new ArrayList<>(LoggedChanges.of(view));
-    for (Keyspace keyspace : EnumSet.complementOf(EnumSet.of(Keyspace.LOG))) {
+    for (Keyspace keyspace : EnumSet.complementOf(EnumSet.of(Keyspace.LOG, Keyspace.VALUES))) {
       try (Cursor cursor = view.scan(keyspace, KeyRange.all(), ScanDirection.FORWARD)) {
         while (cursor.next()) {
-          lines.add(keyspace + " " + hex(cursor.key()) + " " + hex(cursor.value()));
+          lines.add(keyspace + " " + hex(cursor.key()) + " " + hex(inline(view, keyspace, cursor)));
         }
       }
     }
+    ValueInvariant.check(view);
     return lines;
+  }
+
+  /** A record that returns from VERSIONS may have become a header there. */
+  private static byte[] inline(StorageView view, Keyspace keyspace, Cursor row) {
+    boolean ofKeys = keyspace == Keyspace.CURRENT || keyspace == Keyspace.VERSIONS;
+    return ofKeys && KeyRecord.isHeader(row.value())
+        ? SeparateValues.inline(view, row.key(), KeyRecord.decode(row.value()))
+        : row.value();
   }
 
   private static List<String> dump(StorageEngine engine) {
@@ -150,6 +163,9 @@ final class SpillTest {
         List<List<Proposal>> entries = new ArrayList<>();
         for (int e = random.nextInt(1, 4); e > 0; e--) {
           entries.add(Stream.generate(() -> random(random)).limit(8).toList());
+        }
+        if (i == DRAINS / 3) {
+          entries.add(1, List.of(Texts.finalizeUpgrade()));
         }
         List<String> before = dump(engine);
         int after = random.nextInt(6);

@@ -7,6 +7,7 @@ import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.ScanDirection;
+import io.metastore.core.Texts;
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AlarmRequest.AlarmAction;
@@ -17,6 +18,7 @@ import io.metastore.core.message.LeaseLeasesRequest;
 import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.ValueInvariant;
 import io.metastore.core.reply.ReplyReader;
 import io.metastore.support.model.Answer;
 import io.metastore.support.model.Command;
@@ -25,6 +27,7 @@ import io.metastore.support.model.Model;
 import io.metastore.support.model.Subject;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +39,11 @@ import java.util.concurrent.TimeoutException;
 final class CoreSubject implements Subject {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
+  /** Number of drains between two raises of the cluster version, which a transfer may lose. */
+  private static final int DRAINS_PER_RAISE = 25;
+
   private final Member member;
+  private int drains;
 
   CoreSubject(String engine, Path directory) {
     member = new Member(engine, directory, Optional.empty());
@@ -49,7 +56,13 @@ final class CoreSubject implements Subject {
 
   @Override
   public List<Answer> write(List<Command> drain) {
-    List<CompletableFuture<Answer>> futures = drain.stream().map(this::start).toList();
+    List<CompletableFuture<Answer>> futures = new ArrayList<>();
+    for (Command command : drain) {
+      futures.add(start(command));
+      if (futures.size() == 1 && ++drains % DRAINS_PER_RAISE == 0) {
+        var unused = member.log().propose(Texts.finalizeUpgrade(), TIMEOUT);
+      }
+    }
     member.log().drain();
     if (member.revision() % 3 != 0) {
       member.index();
@@ -199,6 +212,9 @@ final class CoreSubject implements Subject {
         model.keys(model.revision()).values().stream().filter(key -> key.lease() != 0).count();
     assertEquals(model.leases().size() + attached, leaseEntries(), "entries of LEASE");
     member.verify();
+    try (PublishedView view = member.stateMachine().acquire()) {
+      ValueInvariant.check(view.view());
+    }
   }
 
   private long leaseEntries() {

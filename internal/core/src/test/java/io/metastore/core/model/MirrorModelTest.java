@@ -6,6 +6,7 @@ import io.metastore.api.storage.StorageEngine;
 import io.metastore.backup.BackupSink;
 import io.metastore.backup.etcd.EtcdFile;
 import io.metastore.backup.etcd.EtcdFileBuilder;
+import io.metastore.core.Texts;
 import io.metastore.core.apply.Commit;
 import io.metastore.core.apply.EntryCodec;
 import io.metastore.core.apply.LocalProposals;
@@ -23,6 +24,7 @@ import io.metastore.core.message.MirrorEnd;
 import io.metastore.core.message.MirrorPiece;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.value.ProposalPacking;
 import io.metastore.support.model.ModelCheck;
 import java.io.IOException;
 import java.io.InputStream;
@@ -75,6 +77,9 @@ final class MirrorModelTest {
       }
     }
     Commands commands = new Commands();
+    if (index % 2 == 0) {
+      commands.proposals.add(Texts.finalizeUpgrade());
+    }
     try (EtcdFile file = EtcdFile.open(path, true)) {
       commands.copy(file);
     }
@@ -133,8 +138,9 @@ final class MirrorModelTest {
     }
 
     private void add(MirrorCommand.Builder command) {
-      proposals.add(
-          Proposal.newBuilder().setMirror(command.setSource(SOURCE).setAfter(commands++)).build());
+      Proposal proposal =
+          Proposal.newBuilder().setMirror(command.setSource(SOURCE).setAfter(commands++)).build();
+      proposals.add(commands % 2 == 0 ? ProposalPacking.pack(proposal) : proposal);
     }
 
     @Override

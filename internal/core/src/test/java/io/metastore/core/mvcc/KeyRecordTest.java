@@ -10,8 +10,10 @@ import com.google.protobuf.ByteString;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.Texts;
 import io.metastore.core.message.KeyValue;
+import io.metastore.core.value.PackedValue;
 import io.metastore.testkit.storage.Seed;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -69,11 +71,33 @@ final class KeyRecordTest {
   @Test
   void unknownFlagsAreAStorageFailure() {
     byte[] record = KeyRecord.of(2, new Revision(2, 0), 1, 0, Texts.bytes("value")).encoded();
-    for (int flag : new int[] {0x02, 0x40, 0x80}) {
+    for (int flag : new int[] {0x04, 0x40, 0x80}) {
       byte[] damaged = record.clone();
       damaged[0] |= (byte) flag;
       assertThrows(StorageException.class, () -> KeyRecord.decode(damaged), "flag " + flag);
     }
+  }
+
+  @Test
+  void headerHasEverythingButTheValue() {
+    KeyRecord record =
+        KeyRecord.of(
+            1L << 62,
+            new Revision(Long.MAX_VALUE, Integer.MAX_VALUE),
+            Long.MAX_VALUE,
+            -5,
+            Texts.bytes("x".repeat(1 << 21)));
+    PackedValue value = PackedValue.pack(record.value());
+    byte[] encoded = record.toHeader(value).encoded();
+    assertTrue(encoded.length <= KeyRecord.METADATA_BYTES_MAX);
+    KeyRecord header = KeyRecord.decode(encoded);
+    assertEquals(
+        List.of(value.length(), value.checksum()),
+        List.of(header.valueLength(), header.checksum()));
+    assertArrayEquals(record.metadata(), header.metadata());
+    assertArrayEquals(record.encoded(), header.with(value.unpack()).encoded());
+    assertThrows(
+        StorageException.class, () -> KeyRecord.decode(Arrays.copyOf(encoded, encoded.length - 1)));
   }
 
   @Test

@@ -58,9 +58,9 @@ final class LogPageTest {
                 revision.main() - random.nextLong(Math.min(revision.main(), 1 << 20)),
                 random.nextInt(1 << 20)));
     return switch (random.nextInt(3)) {
-      case 0 -> new LogEntry(revision, key, false, Optional.empty());
-      case 1 -> new LogEntry(revision, key, false, replaced);
-      default -> new LogEntry(revision, key, true, replaced);
+      case 0 -> new LogEntry(revision, key, false, Optional.empty(), false);
+      case 1 -> new LogEntry(revision, key, false, replaced, random.nextBoolean());
+      default -> new LogEntry(revision, key, true, replaced, random.nextBoolean());
     };
   }
 
@@ -93,7 +93,8 @@ final class LogPageTest {
   void changesOfOneDrainShareAPage() {
     List<LogEntry> entries = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
-      entries.add(new LogEntry(new Revision(2 + i, 0), new byte[20], false, Optional.empty()));
+      entries.add(
+          new LogEntry(new Revision(2 + i, 0), new byte[20], false, Optional.empty(), false));
     }
     store(entries);
     assertEquals(1, pages.size());
@@ -104,7 +105,7 @@ final class LogPageTest {
 
   @Test
   void damageIsFound() {
-    store(List.of(new LogEntry(new Revision(5, 0), new byte[9], false, Optional.empty())));
+    store(List.of(new LogEntry(new Revision(5, 0), new byte[9], false, Optional.empty(), false)));
     byte[] page = pages.getFirst();
     byte[] cut = Arrays.copyOf(page, page.length - 1);
     assertThrows(StorageException.class, () -> LogPage.decode(cut));

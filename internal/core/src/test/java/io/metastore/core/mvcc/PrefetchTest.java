@@ -86,7 +86,7 @@ final class PrefetchTest {
       byte[] key = new byte[256 << 10];
       key[0] = i;
       records.addKey(key);
-      records.addRange(ByteString.copyFrom(key), ByteString.copyFromUtf8("z"));
+      records.addRange(ByteString.copyFrom(key), ByteString.copyFromUtf8("z"), false);
     }
     assertEquals(8, records.size());
   }

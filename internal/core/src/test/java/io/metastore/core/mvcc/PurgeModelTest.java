@@ -9,6 +9,7 @@ import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.ScanDirection;
 import io.metastore.core.StoreUnderTest;
+import io.metastore.core.Texts;
 import io.metastore.core.compact.StoreHash;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.HashKVResponse;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +67,9 @@ final class PurgeModelTest {
       stores.add(memory);
       stores.add(rocksdb);
       for (int i = 0; i < STEPS; i++) {
+        if (i == STEPS / 3) {
+          both(Texts.finalizeUpgrade().toBuilder());
+        }
         step(random);
         if (random.nextInt(3) == 0) {
           drain();
@@ -97,8 +102,12 @@ final class PurgeModelTest {
       case 7, 8, 9 -> delete(key(random));
       case 10 -> deleteAndPut(key(random), random);
       case 11 -> deleteAll();
-      default -> put(key(random), "v" + random.nextInt(100));
+      default -> put(key(random), value("v", random));
     }
+  }
+
+  private static String value(String prefix, Random random) {
+    return (prefix + random.nextInt(100)).repeat(random.nextBoolean() ? 1 : 2000);
   }
 
   private static String key(Random random) {
@@ -148,7 +157,7 @@ final class PurgeModelTest {
    * possible.
    */
   private void deleteAndPut(String key, Random random) {
-    String value = "w" + random.nextInt(100);
+    String value = value("w", random);
     both(
         Proposal.newBuilder()
             .setTxn(
@@ -210,6 +219,7 @@ final class PurgeModelTest {
     List<Integer> all = new ArrayList<>();
     for (StoreUnderTest store : stores) {
       try (PublishedView view = store.view()) {
+        ValueInvariant.check(view.view());
         all.add(StoreHash.all(view, () -> false).getHash());
       }
     }
@@ -242,19 +252,21 @@ final class PurgeModelTest {
   /** Checks that a watcher could read the record of an event, and the record before it. */
   private void checkEvent(PublishedView view, Event event) {
     byte[] key = event.key().getBytes(StandardCharsets.UTF_8);
+    Function<KeyRecord, String> text =
+        record -> SeparateValues.value(view.view(), key, record).toStringUtf8();
     if (event.value().isPresent()) {
       Optional<KeyRecord> record =
           view.view()
               .get(Keyspace.VERSIONS, VersionKey.encode(key, event.revision()))
               .or(() -> view.view().get(Keyspace.CURRENT, key))
               .map(KeyRecord::decode);
-      assertEquals(event.value(), record.map(r -> r.value().toStringUtf8()), event.toString());
+      assertEquals(event.value(), record.map(text), event.toString());
       assertEquals(event.revision(), record.orElseThrow().modRevision());
     }
     long before = event.revision().main() - 1;
     assertEquals(
         Optional.ofNullable(at(before).get(event.key())),
-        HistoryScan.find(view.view(), key, before).map(r -> r.value().toStringUtf8()),
+        HistoryScan.find(view.view(), key, before).map(text),
         "before " + event);
   }
 
@@ -285,6 +297,7 @@ final class PurgeModelTest {
     try (PublishedView view = store.view()) {
       assertEquals(versions, stored(view, Keyspace.VERSIONS), "VERSIONS at mark " + mark);
       assertEquals(log, stored(view, Keyspace.LOG), "LOG at mark " + mark);
+      ValueInvariant.check(view.view());
     }
   }
 

@@ -14,7 +14,9 @@ import io.metastore.support.model.Command.Target;
 import io.metastore.support.model.Command.Txn;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /**
  * Generator of random operations. It uses so few keys that most operations find an existing one;
@@ -25,6 +27,20 @@ final class RandomOperations {
   private static final List<String> KEYS =
       List.of(
           "a", "ab", "a\0", "a\0\0", "a\0\1", "b", "b\u00ff", "b\u00ff\u00ff", "c", "\0", "\u0080");
+
+  /** A store may keep large values apart. These have one length, and only one compresses. */
+  private static final List<String> VALUES =
+      List.of(
+          "v0",
+          "v1",
+          "v2",
+          "v3",
+          "v4".repeat(1600),
+          new Random(0)
+              .ints(3200, 'a', 'z')
+              .mapToObj(Character::toString)
+              .collect(Collectors.joining()));
+
   private static final List<Long> LEASES = List.of(1L, 2L, 3L, -1L, Long.MIN_VALUE, Long.MAX_VALUE);
   private static final List<Target> RANGE_TARGETS =
       List.of(Target.KEY, Target.VERSION, Target.CREATE, Target.MOD, Target.VALUE);
@@ -75,7 +91,9 @@ final class RandomOperations {
   }
 
   private String value() {
-    return oneIn(40) ? "x".repeat(random.nextInt(400)) : oneIn(6) ? "" : "v" + random.nextInt(6);
+    return oneIn(40)
+        ? "x".repeat(random.nextInt(400))
+        : oneIn(6) ? "" : VALUES.get(random.nextInt(VALUES.size()));
   }
 
   /** Returns the id of a lease, which may or may not exist. */

@@ -17,6 +17,7 @@ import io.metastore.core.mvcc.LogCursor;
 import io.metastore.core.mvcc.LogEntry;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.Revision;
+import io.metastore.core.mvcc.SeparateValues;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.mvcc.VersionKey;
 import java.io.IOException;
@@ -42,6 +43,8 @@ public final class ReadableStore {
   private final PublishedView damaged;
   private final Function<byte[], String> names;
   private final Consumer<String> missing;
+  // Number of keys that were reported as missing, each by its name.
+  private long named;
 
   /**
    * Prepares a copy.
@@ -80,7 +83,7 @@ public final class ReadableStore {
       List<KeyRange> wide = gaps.stream().filter(gap -> !ReadableRows.isOneKey(gap)).toList();
       Set<byte[]> keys = knownKeys(wide);
       gaps.stream().filter(ReadableRows::isOneKey).forEach(gap -> keys.add(gap.from()));
-      long named = copyByName(keys, writer);
+      copyByName(keys, writer);
       StoreState copied = writer.finish();
       long unnamed = damaged.keys() - copied.keys() - named;
       String where = wide.stream().map(this::describe).collect(Collectors.joining(","));
@@ -137,32 +140,43 @@ public final class ReadableStore {
   }
 
   private void copy(byte[] key, byte[] encoded, StoreWriter writer) throws IOException {
-    Revision changed = KeyRecord.decode(encoded).modRevision();
+    KeyRecord record = KeyRecord.decode(encoded);
     // A later record is of an unfinished drain, which the log repeats.
-    if (changed.main() <= damaged.state().revision()) {
-      writer.version(StoreSource.version(new VersionKey(key, changed), encoded));
+    if (record.modRevision().main() > damaged.state().revision()) {
+      return;
     }
+    byte[] whole;
+    try {
+      whole = SeparateValues.inline(damaged.view(), key, record);
+    } catch (StorageException e) {
+      lost(key);
+      return;
+    }
+    writer.version(StoreSource.version(new VersionKey(key, record.modRevision()), whole));
+  }
+
+  private void lost(byte[] key) {
+    missing.accept("the key " + names.apply(key));
+    named++;
   }
 
   /**
    * Gets the known keys of the gaps. A scan fails if any file is damaged in its range, but a get
-   * needs only the file with its key. Returns the number of gets that fail.
+   * needs only the file with its key.
    */
-  private long copyByName(Set<byte[]> keys, StoreWriter writer) throws IOException {
-    long failed = 0;
+  private void copyByName(Set<byte[]> keys, StoreWriter writer) throws IOException {
+
     for (byte[] key : keys) {
       Optional<byte[]> record = Optional.empty();
       try {
         record = damaged.view().get(Keyspace.CURRENT, key);
       } catch (StorageException e) {
-        missing.accept("the key " + names.apply(key));
-        failed++;
+        lost(key);
       }
       if (record.isPresent()) {
         copy(key, record.get(), writer);
       }
     }
-    return failed;
   }
 
   /** Returns the keys in gaps that the history names. */

@@ -2,10 +2,10 @@ package io.metastore.core.mvcc.range;
 
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.ScanDirection;
-import io.metastore.core.message.KeyValue;
 import io.metastore.core.mvcc.KeyRanges;
 import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.KeyScan;
+import io.metastore.core.mvcc.LazyKeyValue;
 import io.metastore.core.mvcc.ReadState;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,7 @@ final class KeyOrderScan implements RangeScan {
   }
 
   @Override
-  public @Nullable KeyValue next() {
+  public @Nullable LazyKeyValue next() {
     if (ended) {
       return null;
     }

@@ -1,21 +1,21 @@
 package io.metastore.core.mvcc.range;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.ScanDirection;
-import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.mvcc.KeyRanges;
-import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.KeyScan;
+import io.metastore.core.mvcc.LazyKeyValue;
 import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.RecordPart;
 import io.metastore.core.mvcc.RevisionGaps;
+import io.metastore.core.mvcc.ValueLoader;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * State of a RangeStream between two chunks (behaviour 29 of the contract; etcd 3.7). All chunks
@@ -95,19 +95,16 @@ public final class RangeChunks {
     long keysMax = Math.min(chunkKeys, limit - sent);
     long bytes = 0;
     byte[] lastKey = {};
-    while (chunk.getKvsCount() < keysMax && bytes < CHUNK_BYTES) {
-      if (!scan.next()) {
-        return last(chunk, 0);
-      }
+    List<LazyKeyValue> entries = new ArrayList<>();
+    boolean more = scan.next();
+    for (; more && entries.size() < keysMax && bytes < CHUNK_BYTES; more = scan.next()) {
       lastKey = scan.key();
-      ByteString key = UnsafeByteOperations.unsafeWrap(lastKey);
-      KeyRecord record = scan.record();
-      KeyValue kv = request.getKeysOnly() ? record.toKeyOnly(key) : record.toKeyValue(key);
-      bytes += kv.getSerializedSize();
-      chunk.addKvs(kv);
-      sent++;
+      entries.add(LazyKeyValue.of(lastKey, scan.record(), request.getKeysOnly()));
+      bytes += entries.getLast().serializedSize();
     }
-    if (!scan.next()) {
+    chunk.addAllKvs(ValueLoader.load(state, entries));
+    sent += entries.size();
+    if (!more) {
       return last(chunk, 0);
     }
     rest = KeyRanges.beyond(rest, lastKey, ScanDirection.FORWARD);

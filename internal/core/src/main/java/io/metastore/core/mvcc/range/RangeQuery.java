@@ -1,12 +1,9 @@
 package io.metastore.core.mvcc.range;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.ScanDirection;
-import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeRequest.SortOrder;
 import io.metastore.core.message.RangeRequest.SortTarget;
@@ -14,6 +11,7 @@ import io.metastore.core.mvcc.HistoryScan;
 import io.metastore.core.mvcc.KeyRanges;
 import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.KeyScan;
+import io.metastore.core.mvcc.LazyKeyValue;
 import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.RecordPart;
 import io.metastore.core.mvcc.RevisionGaps;
@@ -93,8 +91,7 @@ record RangeQuery(ReadState state, RangeRequest request, long revision) {
   }
 
   /** Returns a record as the reply has it. */
-  KeyValue toReply(byte[] key, KeyRecord record) {
-    ByteString wrapped = UnsafeByteOperations.unsafeWrap(key);
-    return request.getKeysOnly() ? record.toKeyOnly(wrapped) : record.toKeyValue(wrapped);
+  LazyKeyValue toReply(byte[] key, KeyRecord record) {
+    return LazyKeyValue.of(key, record, request.getKeysOnly());
   }
 }

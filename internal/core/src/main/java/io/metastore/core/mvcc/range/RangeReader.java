@@ -1,22 +1,25 @@
 package io.metastore.core.mvcc.range;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.ScanDirection;
-import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.mvcc.KeyRanges;
+import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.KeyScan;
+import io.metastore.core.mvcc.LazyKeyValue;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.RecordPart;
 import io.metastore.core.mvcc.ReplyRoom;
+import io.metastore.core.mvcc.ValueLoader;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 
 /**
  * Reader of whole responses to Range requests, and of the keys that a condition of a transaction
@@ -46,13 +49,17 @@ public final class RangeReader {
             .setHeader(ResponseHeader.newBuilder().setRevision(state.revisionToRead()));
     // The keys that a sort selects move into the reply, so they need no room of their own.
     try (RangeScan scan = RangeScan.open(state, request, room.bytesMax())) {
-      for (KeyValue kv = scan.next(); kv != null; kv = scan.next()) {
-        if (!room.take(kv.getKey().size() + kv.getValue().size())) {
+      List<LazyKeyValue> entries = new ArrayList<>();
+      for (LazyKeyValue entry = scan.next(); entry != null; entry = scan.next()) {
+        if (!room.take(entry.bytes())) {
           return response;
         }
-        response.addKvs(kv);
+        entries.add(entry);
       }
-      return response.setCount(scan.count()).setMore(scan.more());
+      return response
+          .addAllKvs(ValueLoader.load(state, entries))
+          .setCount(scan.count())
+          .setMore(scan.more());
     }
   }
 
@@ -68,11 +75,10 @@ public final class RangeReader {
       ByteString key,
       ByteString rangeEnd,
       RecordPart part,
-      Predicate<KeyValue> condition) {
+      BiPredicate<byte[], KeyRecord> condition) {
     if (KeyRanges.isSingle(rangeEnd)) {
-      return state
-          .current(key.toByteArray(), part)
-          .map(found -> condition.test(found.toKeyValue(key)));
+      byte[] only = key.toByteArray();
+      return state.current(only, part).map(found -> condition.test(only, found));
     }
     KeyRange range = KeyRanges.of(key, rangeEnd);
     if (range.isEmpty()) {
@@ -85,8 +91,7 @@ public final class RangeReader {
             ? KeyScans.open(state, range, state.revisionToRead(), ScanDirection.FORWARD, part)
             : new CurrentScan(state.view(), range, ScanDirection.FORWARD, part)) {
       while (all.orElse(true) && scan.next()) {
-        ByteString found = UnsafeByteOperations.unsafeWrap(scan.key());
-        all = Optional.of(condition.test(scan.record().toKeyValue(found)));
+        all = Optional.of(condition.test(scan.key(), scan.record()));
       }
     }
     return all;

@@ -1,8 +1,8 @@
 package io.metastore.core.mvcc.range;
 
 import io.metastore.api.error.MetastoreException;
-import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeRequest;
+import io.metastore.core.mvcc.LazyKeyValue;
 import io.metastore.core.mvcc.ReadState;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +31,8 @@ public sealed interface RangeScan extends AutoCloseable
         : new SortedScan(query, sortBytesMax);
   }
 
-  /** Returns the next record; null after the last one. */
-  @Nullable KeyValue next();
+  /** Returns the next record, without loading a separate value; null after the last one. */
+  @Nullable LazyKeyValue next();
 
   /**
    * Returns the number of keys in the range, whatever the limit and the filters. Valid after {@link

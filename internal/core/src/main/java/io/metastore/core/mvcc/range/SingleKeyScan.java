@@ -1,13 +1,13 @@
 package io.metastore.core.mvcc.range;
 
-import io.metastore.core.message.KeyValue;
 import io.metastore.core.mvcc.KeyRecord;
+import io.metastore.core.mvcc.LazyKeyValue;
 import org.jspecify.annotations.Nullable;
 
 /** Reply to a request for one key, which costs one get. */
 final class SingleKeyScan implements RangeScan {
   private final long count;
-  private @Nullable KeyValue left;
+  private @Nullable LazyKeyValue left;
 
   SingleKeyScan(RangeQuery query) {
     byte[] key = query.request().getKey().toByteArray();
@@ -19,8 +19,8 @@ final class SingleKeyScan implements RangeScan {
   }
 
   @Override
-  public @Nullable KeyValue next() {
-    KeyValue next = left;
+  public @Nullable LazyKeyValue next() {
+    LazyKeyValue next = left;
     left = null;
     return next;
   }

@@ -2,11 +2,12 @@ package io.metastore.core.mvcc.range;
 
 import com.google.protobuf.ByteString;
 import io.metastore.api.storage.ScanDirection;
-import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeRequest.SortOrder;
 import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.KeyScan;
+import io.metastore.core.mvcc.LazyKeyValue;
 import io.metastore.core.mvcc.RecordPart;
+import io.metastore.core.mvcc.SeparateValues;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -60,7 +61,7 @@ final class SortedScan implements RangeScan {
   }
 
   @Override
-  public @Nullable KeyValue next() {
+  public @Nullable LazyKeyValue next() {
     if (selected.isEmpty() && unselected && left > 0) {
       select();
     }
@@ -88,8 +89,8 @@ final class SortedScan implements RangeScan {
     try (KeyScan scan = query.scan(ScanDirection.FORWARD, part)) {
       for (; keys < keysMax && scan.next(); keys++) {
         KeyRecord record = scan.record();
-        Candidate candidate = candidate(scan.key(), record);
-        if (query.passes(record) && isBetween(last, candidate, bound)) {
+        Candidate candidate = query.passes(record) ? candidate(scan.key(), record) : null;
+        if (candidate != null && isBetween(last, candidate, bound)) {
           heap.add(candidate);
           bytes += candidate.bytes();
           while (heap.size() > left || (bytes > selectionBytesMax && heap.size() > 1)) {
@@ -126,7 +127,8 @@ final class SortedScan implements RangeScan {
       case VERSION -> new Candidate(key, record.version(), ByteString.EMPTY, metadata);
       case CREATE -> new Candidate(key, record.createRevision(), ByteString.EMPTY, metadata);
       case MOD -> new Candidate(key, record.modRevision().main(), ByteString.EMPTY, metadata);
-      case VALUE -> new Candidate(key, 0, record.value(), metadata);
+      case VALUE ->
+          new Candidate(key, 0, SeparateValues.value(query.state().view(), key, record), metadata);
       case KEY, UNRECOGNIZED -> throw new IllegalStateException("the order is that of the keys");
     };
   }

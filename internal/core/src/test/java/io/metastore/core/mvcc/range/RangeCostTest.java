@@ -8,7 +8,6 @@ import io.metastore.core.Ops;
 import io.metastore.core.Texts;
 import io.metastore.core.count.CountLimits;
 import io.metastore.core.count.CountStep;
-import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeRequest.SortOrder;
@@ -16,7 +15,9 @@ import io.metastore.core.message.RangeRequest.SortTarget;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.mvcc.DrainedStore;
+import io.metastore.core.mvcc.LazyKeyValue;
 import io.metastore.core.mvcc.ReplyRoom;
+import io.metastore.core.mvcc.ValueLoader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -200,14 +201,14 @@ final class RangeCostTest {
               .setLimit(limit)
               .setSortTarget(target)
               .setSortOrder(limit == 90 ? SortOrder.ASCEND : SortOrder.DESCEND);
-      List<KeyValue> found = new ArrayList<>();
+      List<LazyKeyValue> found = new ArrayList<>();
       int before = store.engine().steps();
       try (RangeScan scan = RangeScan.open(store.view(), request.build(), 2000)) {
-        for (KeyValue kv = scan.next(); kv != null; kv = scan.next()) {
+        for (LazyKeyValue kv = scan.next(); kv != null; kv = scan.next()) {
           found.add(kv);
         }
         assertTrue(store.engine().steps() - before > 3 * 200, "the keys fit into a few passes");
-        assertEquals(store.range(request).getKvsList(), found);
+        assertEquals(store.range(request).getKvsList(), ValueLoader.load(store.view(), found));
         assertEquals(limit > 0 && limit < 200, scan.more());
         assertEquals(200, scan.count());
       }

@@ -426,7 +426,7 @@ public final class FakeStore implements MetadataStore {
   }
 
   @Override
-  public CompletableFuture<Void> defragment(Duration timeout) {
+  public CompletableFuture<Void> defragment(Duration timeout, CompletableFuture<Void> impatience) {
     return CompletableFuture.completedFuture(null);
   }
 

@@ -3,7 +3,6 @@ package io.metastore.raft;
 import io.metastore.core.apply.PublishedStore;
 import io.metastore.core.digest.ChangeDigests;
 import io.metastore.core.task.TaskScope;
-import io.metastore.raft.apply.Flusher;
 import io.metastore.raft.apply.ReplaceableEngine;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.disk.MemberDisks;
@@ -82,7 +81,7 @@ final class Guards {
   void start(
       TaskScope scope,
       ReplaceableEngine engine,
-      Flusher flusher,
+      StoreUpkeep upkeep,
       StoreReplacement replacement,
       StoreRepair repair,
       Consumer<Throwable> failed) {
@@ -99,7 +98,14 @@ final class Guards {
     new DiskGuard(
             name, options.tuning().electionTimeout(), member, clients.leaseExpirer(), handover)
         .start(scope);
-    new SpaceGuard(name, member, clients.store(), engine, flusher, replacement::freeRoom)
+    new SpaceGuard(
+            name,
+            member,
+            clients.store(),
+            engine,
+            upkeep.quotaBytes(),
+            upkeep.flusher(),
+            replacement::freeRoom)
         .start(scope);
   }
 

@@ -165,7 +165,7 @@ final class RaftNode implements Node, TestHooks {
               replication.retention(upkeep.flusher(), engine, repair::neededAfter);
           upkeep.start(
               scope, applyLoop, retention, clients.store(), replication.log(), isInstance());
-          guards.start(scope, engine, upkeep.flusher(), replacement, repair, lifecycle::fail);
+          guards.start(scope, engine, upkeep, replacement, repair, lifecycle::fail);
           replication.membership().startProbing(scope, probe, replication.peerKey()::isDue);
           backups.start(this, options, directory.identity().clusterId());
           if (autopilot != null) {

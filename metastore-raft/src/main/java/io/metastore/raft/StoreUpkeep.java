@@ -249,6 +249,10 @@ final class StoreUpkeep {
     return copy;
   }
 
+  long quotaBytes() {
+    return quota.bytes();
+  }
+
   Flusher flusher() {
     return flusher;
   }

@@ -132,10 +132,13 @@ public interface MetadataStore {
   CompletableFuture<CompactionResponse> compact(CompactionRequest request, Duration timeout);
 
   /**
-   * Frees the space of compacted data if this member is at its quota, which may take longer than
-   * the timeout. Needs no leader, and checks no permission.
+   * Erases compacted data from this member's store, which may take longer than the timeout. Needs
+   * no leader, and checks no permission.
+   *
+   * @param impatience when it completes, a member that is not at its quota answers, and goes on in
+   *     the background
    */
-  CompletableFuture<Void> defragment(Duration timeout);
+  CompletableFuture<Void> defragment(Duration timeout, CompletableFuture<Void> impatience);
 
   /** Lists, raises or disarms alarms. */
   CompletableFuture<AlarmResponse> alarm(AlarmRequest request, Duration timeout);

@@ -318,8 +318,8 @@ public final class ReplicatedStore implements MetadataStore {
   }
 
   @Override
-  public CompletableFuture<Void> defragment(Duration timeout) {
-    return Defragmentation.start(parts, timeout);
+  public CompletableFuture<Void> defragment(Duration timeout, CompletableFuture<Void> impatience) {
+    return Defragmentation.start(parts, timeout, impatience);
   }
 
   @Override

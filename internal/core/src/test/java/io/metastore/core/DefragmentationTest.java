@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
-import io.metastore.api.storage.StorageSizes;
 import io.metastore.core.message.CompactionRequest;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -18,12 +17,13 @@ import org.junit.jupiter.api.io.TempDir;
 final class DefragmentationTest {
   @TempDir Path folder;
 
-  @Test
-  void onlyAFullMemberWaitsForItsEngineAndItNeedsNoLeader() throws Exception {
-    try (StoreRig rig = new StoreRig(folder)) {
-      assertEquals(Future.State.SUCCESS, rig.store.defragment(TIMEOUT).state());
+  private final CompletableFuture<Void> impatience = new CompletableFuture<>();
 
-      CompletableFuture<Void> done = rig.withoutSpace().defragment(TIMEOUT);
+  @Test
+  void aFullMemberWaitsForItsEngineInAnyCaseAndNeedsNoLeader() throws Exception {
+    try (StoreRig rig = new StoreRig(folder)) {
+      impatience.complete(null);
+      CompletableFuture<Void> done = rig.withoutSpace().defragment(TIMEOUT, impatience);
       rig.consensus
           .barriers
           .remove()
@@ -35,13 +35,23 @@ final class DefragmentationTest {
   }
 
   @Test
-  void aMemberWithRoomFreesOnlyMuchUnusedSpace() throws Exception {
+  void aMemberWithRoomAnswersWhenAllIsErased() throws Exception {
     try (StoreRig rig = new StoreRig(folder)) {
-      rig.sizes = new StorageSizes(500, 490);
-      rig.store.defragment(TIMEOUT).get();
-      assertEquals(0, rig.reclaims);
-      rig.sizes = new StorageSizes(500, 400);
-      assertEquals(Future.State.SUCCESS, rig.store.defragment(TIMEOUT).state());
+      CompletableFuture<Void> done = rig.store.defragment(TIMEOUT, impatience);
+      rig.consensus.barriers.remove().complete(null);
+      assertFalse(done.isDone());
+      rig.reclaimed.complete(null);
+      assertEquals(Future.State.SUCCESS, done.state());
+    }
+  }
+
+  @Test
+  void aMemberWithRoomGoesOnAfterItHasAnsweredAnImpatientCaller() throws Exception {
+    try (StoreRig rig = new StoreRig(folder)) {
+      CompletableFuture<Void> done = rig.store.defragment(TIMEOUT, impatience);
+      impatience.complete(null);
+      assertEquals(Future.State.SUCCESS, done.state());
+      rig.consensus.barriers.remove().complete(null);
       assertEquals(1, rig.reclaims);
     }
   }
@@ -51,7 +61,7 @@ final class DefragmentationTest {
     try (StoreRig rig = new StoreRig(folder)) {
       rig.reclaimed.complete(null);
       rig.put("a");
-      CompletableFuture<Void> done = rig.withoutSpace().defragment(TIMEOUT);
+      CompletableFuture<Void> done = rig.withoutSpace().defragment(TIMEOUT, impatience);
       rig.store.compact(CompactionRequest.newBuilder().setRevision(2).build(), TIMEOUT).get();
       rig.consensus.barriers.remove().complete(null);
       assertFalse(done.isDone(), "the rig never purges");

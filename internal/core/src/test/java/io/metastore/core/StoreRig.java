@@ -121,7 +121,6 @@ final class StoreRig implements AutoCloseable {
   final Deque<Runnable> scans = new ArrayDeque<>();
   final CompletableFuture<Void> reclaimed = new CompletableFuture<>();
   int reclaims;
-  StorageSizes sizes = new StorageSizes(500, 200);
   final SlowDisk disk;
   final CountingEngine engine;
   final PublishedStore published;
@@ -203,7 +202,7 @@ final class StoreRig implements AutoCloseable {
         leases(),
         executor,
         new ReplicatedStore.Maintenance(
-            () -> sizes,
+            () -> new StorageSizes(500, 200),
             new Compactor(
                 published::acquire, System::nanoTime, anyState -> true, () -> Long.MAX_VALUE),
             new Quota(

@@ -13,6 +13,9 @@ public interface BlobFileEngine extends StorageEngine {
    */
   void allowBlobFiles();
 
+  /** Sets the limits near which the engine frees space sooner. It does not block. */
+  void limitSpace(SpaceLimits limits);
+
   /** Returns the part of the total size that removed values still take in blob files. */
   long blobGarbageBytes();
 

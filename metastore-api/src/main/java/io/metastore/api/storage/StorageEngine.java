@@ -60,7 +60,8 @@ public interface StorageEngine extends AutoCloseable {
 
   /**
    * Starts to free the space of all that was deleted or overwritten before this call, except what
-   * open views need. A member calls it at its quota, when no further commits may come. It must not
+   * open views need. A member calls it at its quota, when no further commits may come, and for a
+   * defragmentation, after which no file of the store should have a deleted value. It must not
    * block; commits and reads continue meanwhile. The default does nothing, which suits an engine
    * that frees space at once.
    *

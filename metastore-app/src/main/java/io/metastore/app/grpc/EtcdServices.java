@@ -1,5 +1,6 @@
 package io.metastore.app.grpc;
 
+import io.grpc.Deadline;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
@@ -37,13 +38,16 @@ import io.metastore.core.message.SnapshotResponse;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.EtcdHash;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * gRPC services of a server. Thread-safe.
@@ -129,7 +133,7 @@ public final class EtcdServices implements AutoCloseable {
     addKeys();
     addLeases();
     addCluster();
-    addMaintenance();
+    addMaintenance(timer);
     addUpgrade();
   }
 
@@ -239,7 +243,7 @@ public final class EtcdServices implements AutoCloseable {
                     }));
   }
 
-  private void addMaintenance() {
+  private void addMaintenance(ScopeTimer timer) {
     MetadataStore store = stores.store();
     Callers callers = methods.callers();
     methods
@@ -266,18 +270,28 @@ public final class EtcdServices implements AutoCloseable {
         (own, request, timeout) -> own.hashKv(request, timeout).thenApply(EtcdHash::forClients));
     methods.add(MaintenanceGrpc.getMoveLeaderMethod(), moveLeader());
     methods.addForAdmins(MaintenanceGrpc.getDowngradeMethod(), MetadataStore::downgrade);
-    // etcd's response has no header either.
-    methods.add(
+    methods.addQueued(
         MaintenanceGrpc.getDefragmentMethod(),
-        admin(
-            (caller, request, timeout) ->
-                store
-                    .defragment(timeout)
-                    .thenApply(done -> DefragmentResponse.getDefaultInstance())));
+        call -> admin((caller, request, timeout) -> defragment(timeout, call.deadline, timer)));
     methods.addStream(
         MaintenanceGrpc.getSnapshotMethod(),
         (caller, call, request) -> snapshot(caller, request),
         SnapshotStream::isLast);
+  }
+
+  /** Answers before the client's deadline, because the default one of etcdctl is only 5 s. */
+  private CompletableFuture<DefragmentResponse> defragment(
+      Duration timeout, @Nullable Deadline deadline, ScopeTimer timer) {
+    CompletableFuture<Void> impatience =
+        deadline == null
+            ? new CompletableFuture<>()
+            : timer.delay(Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS) / 4 * 3));
+    return stores
+        .store()
+        .defragment(timeout, impatience)
+        .whenComplete((done, failure) -> impatience.complete(null))
+        // etcd's response has no header either.
+        .thenApply(done -> DefragmentResponse.getDefaultInstance());
   }
 
   private void addUpgrade() {

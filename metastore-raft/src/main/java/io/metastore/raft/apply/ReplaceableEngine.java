@@ -1,6 +1,7 @@
 package io.metastore.raft.apply;
 
 import io.metastore.api.blob.BlobFileEngine;
+import io.metastore.api.blob.SpaceLimits;
 import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
@@ -330,6 +331,13 @@ public final class ReplaceableEngine implements BlobFileEngine {
       if (shared.engine instanceof BlobFileEngine blobs) {
         blobs.allowBlobFiles();
       }
+    }
+  }
+
+  @Override
+  public void limitSpace(SpaceLimits limits) {
+    if (current.engine instanceof BlobFileEngine blobs) {
+      blobs.limitSpace(limits);
     }
   }
 

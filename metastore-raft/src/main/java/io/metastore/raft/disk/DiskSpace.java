@@ -74,8 +74,8 @@ public record DiskSpace(String disk, Path path, long totalBytes, long freeBytes,
     return reserveBytes() + workingBytes() / 2 + rewriteBytes() / 10;
   }
 
-  /** Returns the free space below which the log is kept short. */
-  long shortLogBytes() {
+  /** Returns the free space below which the log is kept short, and garbage is freed early. */
+  public long shortLogBytes() {
     return Math.max(resumeBytes(), reserveBytes() + 2 * workingBytes());
   }
 

@@ -1,6 +1,7 @@
 package io.metastore.raft.maintenance;
 
-import io.metastore.api.storage.StorageEngine;
+import io.metastore.api.blob.BlobFileEngine;
+import io.metastore.api.blob.SpaceLimits;
 import io.metastore.backup.DiskReserve;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.consensus.ConsensusStatus;
@@ -37,20 +38,23 @@ public final class SpaceGuard implements SpaceAlarm.Cluster {
   private final String name;
   private final GuardedMember parts;
   private final MetadataStore store;
-  private final StorageEngine engine;
+  private final BlobFileEngine engine;
+  private final long quotaBytes;
   private final Flusher flusher;
   private final LongSupplier freeRoom;
 
   /**
    * Creates the guard of a member without starting it.
    *
+   * @param quotaBytes limit of the store's size; negative for none
    * @param freeRoom deletes a replaced store, and returns the bytes that a replacement has borrowed
    */
   public SpaceGuard(
       String name,
       GuardedMember parts,
       MetadataStore store,
-      StorageEngine engine,
+      BlobFileEngine engine,
+      long quotaBytes,
       Flusher flusher,
       LongSupplier freeRoom) {
     this.freeRoom = freeRoom;
@@ -58,6 +62,7 @@ public final class SpaceGuard implements SpaceAlarm.Cluster {
     this.parts = parts;
     this.store = store;
     this.engine = engine;
+    this.quotaBytes = quotaBytes;
     this.flusher = flusher;
   }
 
@@ -92,6 +97,7 @@ public final class SpaceGuard implements SpaceAlarm.Cluster {
           List.of(
               measure(parts.disks().store(), engine.sizes().totalBytes(), store),
               measure(parts.disks().log(), 0, log));
+      engine.limitSpace(new SpaceLimits(disks.getFirst().shortLogBytes(), quotaBytes));
       long now = System.nanoTime();
       warning.update(disks, now);
       // A second store on one member must not stop the puts of the whole cluster.

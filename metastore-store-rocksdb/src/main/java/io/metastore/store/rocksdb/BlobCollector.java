@@ -1,10 +1,13 @@
 package io.metastore.store.rocksdb;
 
+import io.metastore.api.blob.SpaceLimits;
+import io.metastore.api.storage.StorageException;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Predicate;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -14,7 +17,8 @@ import org.slf4j.LoggerFactory;
  * Garbage collection of blob files. RocksDB deletes a blob file only when all its values are dead.
  * Its own collection would make every merge move the oldest values, even in a store without
  * garbage. So it is on only during a step of this class, which merges a family and empties its
- * oldest files. {@link BlobSpace} has the rules.
+ * oldest files. {@link BlobSpace} has the rules, and {@link HiddenGarbage} those for finding the
+ * garbage.
  *
  * <p>Thread-safe.
  */
@@ -23,9 +27,19 @@ final class BlobCollector {
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+  private record Family(ColumnFamilyHandle handle, HiddenGarbage hidden) {}
+
+  /** Rule for the number of the oldest files that should still be emptied. */
+  private interface Goal {
+    long files(BlobSpace space) throws RocksDBException;
+  }
+
   private final Path directory;
   private final Database database;
+  private final BlobFingerprints fingerprints;
   private final Gate gate;
+  private final List<Family> families;
+  private volatile SpaceLimits limits = SpaceLimits.NONE;
 
   // Held during a step. Fair, so that a request need not wait for a whole automatic collection.
   private final ReentrantLock stepping = new ReentrantLock(true);
@@ -34,10 +48,20 @@ final class BlobCollector {
   private final AtomicBoolean busy = new AtomicBoolean();
   private volatile long nextLookNanos = System.nanoTime();
 
-  BlobCollector(Path directory, Database database, Gate gate) {
+  BlobCollector(Path directory, Database database, BlobFingerprints fingerprints, Gate gate) {
     this.directory = directory;
     this.database = database;
+    this.fingerprints = fingerprints;
     this.gate = gate;
+    this.families =
+        database.blobFamilies().stream()
+            .filter(handle -> database.isWritable())
+            .map(handle -> new Family(handle, new HiddenGarbage(System.nanoTime())))
+            .toList();
+  }
+
+  void limit(SpaceLimits limits) {
+    this.limits = limits;
   }
 
   /**
@@ -52,8 +76,9 @@ final class BlobCollector {
     boolean started = false;
     try {
       nextLookNanos = now + LOOK_NANOS;
-      for (ColumnFamilyHandle family : database.blobFamilies()) {
-        if (isDue(BlobSpace.of(database.rocks(), family))) {
+      for (Family family : families) {
+        BlobSpace space = space(family);
+        if (isDue(space) || isMergeDue(family, space)) {
           // A platform thread for long native calls. An engine has no scope; its gate waits
           // instead.
           Thread.ofPlatform().name("rocksdb-collect").daemon().start(this::run);
@@ -68,8 +93,22 @@ final class BlobCollector {
     }
   }
 
+  private BlobSpace space(Family family) throws RocksDBException {
+    return BlobSpace.of(database.rocks(), family.handle());
+  }
+
   private boolean isDue(BlobSpace space) {
-    return space.files() > 0 && space.isDue(freeBytes());
+    return space.files() > 0 && space.isDue(freeBytes(), limits);
+  }
+
+  private boolean isMergeDue(Family family, BlobSpace space) throws RocksDBException {
+    if (space.files() == 0) {
+      return false;
+    }
+    long inUse = RocksDbFigures.sizes(database).inUseBytes();
+    long room = limits.roomBytes(inUse, freeBytes());
+    return family.hidden().isMergeDue(space, inUse, room, System.nanoTime())
+        && RocksDbFigures.hasUnmergedTables(database, family.handle());
   }
 
   private long freeBytes() {
@@ -82,8 +121,15 @@ final class BlobCollector {
     }
     boolean done = false;
     try {
-      done = collect(this::isDue);
-    } catch (RocksDBException e) {
+      boolean hadRoom = true;
+      for (Family family : families) {
+        if (isMergeDue(family, space(family))) {
+          hadRoom &= merge(family.handle());
+        }
+        hadRoom &= collect(family, space -> isDue(space) ? space.files() : 0);
+      }
+      done = hadRoom;
+    } catch (RocksDBException | IOException | StorageException e) {
       // After damage or a failed write, RocksDB also refuses the next commit.
       if (!gate.isClosed()) {
         LOG.warn("cannot free the space of removed values in {}: {}", directory, e.getMessage());
@@ -96,38 +142,69 @@ final class BlobCollector {
   }
 
   /**
-   * Takes steps while a family needs them. The caller is inside the gate.
+   * Merges all tables of a column family. The caller is inside the gate.
+   *
+   * @return false if the disk lacks the room
+   */
+  boolean merge(ColumnFamilyHandle handle) throws RocksDBException {
+    // A merge writes its files before it deletes the old ones, and a full disk stops RocksDB.
+    long needed = 2 * database.rocks().getLongProperty(handle, "rocksdb.live-sst-files-size");
+    if (needed > freeBytes()) {
+      LOG.warn("some files in {} are not merged: that needs {} free bytes", directory, needed);
+      return false;
+    }
+    compact(handle);
+    return true;
+  }
+
+  private void compact(ColumnFamilyHandle handle) throws RocksDBException {
+    database.rocks().compactRange(handle, null, null, database.options().fullMerge());
+    for (Family family : families) {
+      if (family.handle().equals(handle)) {
+        family.hidden().uncovered(RocksDbFigures.sizes(database).inUseBytes(), System.nanoTime());
+      }
+    }
+  }
+
+  /**
+   * Empties each blob file that has known garbage, however little: a removed value may be a secret.
+   * The caller is inside the gate.
    *
    * @return false if a step lacked the disk space
    */
-  boolean collect(Predicate<BlobSpace> needsStep) throws RocksDBException {
+  boolean erase() throws RocksDBException, IOException {
     boolean done = true;
-    for (ColumnFamilyHandle family : database.blobFamilies()) {
-      done &= collect(family, needsStep);
+    for (Family family : families) {
+      long last = GarbageFiles.of(database.rocks(), family.handle()).newestWithGarbage();
+      done &=
+          collect(
+              family, space -> GarbageFiles.of(database.rocks(), family.handle()).countUpTo(last));
     }
     return done;
   }
 
-  private boolean collect(ColumnFamilyHandle family, Predicate<BlobSpace> needsStep)
-      throws RocksDBException {
+  private boolean collect(Family family, Goal goal) throws RocksDBException, IOException {
     // Commits may make garbage as fast as it is collected. Twice the files, because a step empties
     // fewer than it was asked to if others die meanwhile.
-    long filesLeft = 2 * BlobSpace.of(database.rocks(), family).files();
+    long filesLeft = 2 * space(family).files();
     while (filesLeft > 0 && !gate.isClosed()) {
       stepping.lock();
       try {
-        BlobSpace space = BlobSpace.of(database.rocks(), family);
-        if (space.files() == 0 || !needsStep.test(space)) {
+        BlobSpace space = space(family);
+        long wanted = goal.files(space);
+        if (space.files() == 0 || wanted == 0) {
           return true;
         }
-        long files = space.stepFiles(freeBytes());
+        long files = Math.min(wanted, space.stepFiles(freeBytes()));
         if (files == 0) {
           LOG.warn(
               "removed values stay in {}, because the disk lacks the room to move others",
               directory);
           return false;
         }
-        step(family, files, space.files());
+        step(family.handle(), files, space.files());
+        // Now, while the kernel caches the new files.
+        fingerprints.update(database);
         filesLeft -= files;
       } finally {
         stepping.unlock();
@@ -145,7 +222,7 @@ final class BlobCollector {
           family,
           "enable_blob_garbage_collection=true",
           "blob_garbage_collection_age_cutoff=" + millionths + "e-6");
-      database.rocks().compactRange(family, null, null, database.options().fullMerge());
+      compact(family);
     } finally {
       database.change(family, "enable_blob_garbage_collection=false");
     }

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.zip.CRC32C;
 import org.rocksdb.CompressionType;
 import org.rocksdb.RocksDBException;
@@ -27,7 +28,8 @@ import org.rocksdb.Status;
  * </pre>
  *
  * <p>The header has no checksum, so each of its fields must have a value that the engine writes.
- * Belongs to one thread.
+ * The <i>fingerprint</i> of a file is the checksum of all but its keys and values, for which the
+ * records have checksums. Belongs to one thread.
  */
 final class BlobFile {
   private static final String ENDING = ".blob";
@@ -44,12 +46,16 @@ final class BlobFile {
 
   private final Path file;
   private final InputStream in;
-  private final byte[] buffer = new byte[BUFFER_BYTES];
+  private final boolean readsValues;
+  private final byte[] buffer;
+  private final CRC32C fingerprint = new CRC32C();
   private long position;
 
-  private BlobFile(Path file, InputStream in) {
+  private BlobFile(Path file, InputStream in, boolean readsValues) {
     this.file = file;
-    this.in = in;
+    this.in = readsValues ? new BufferedInputStream(in, BUFFER_BYTES) : in;
+    this.readsValues = readsValues;
+    this.buffer = new byte[readsValues ? BUFFER_BYTES : RECORD_HEADER_BYTES];
   }
 
   static boolean isBlob(String name) {
@@ -57,16 +63,25 @@ final class BlobFile {
   }
 
   /**
-   * Checks all bytes of a file.
+   * Checks all bytes of a file, and returns its fingerprint.
    *
-   * @param families ids of the column families that have blob files
+   * @param families accepts the ids of the column families that have blob files
    * @throws RocksDBException with the code that a read by RocksDB would have
    */
-  static void verify(Path file, Set<Integer> families) throws RocksDBException {
+  static long verify(Path file, IntPredicate families) throws RocksDBException {
+    return walk(file, families, /* readsValues= */ true);
+  }
+
+  /** Returns the fingerprint of a file. Like {@link #verify}, but skips the keys and values. */
+  static long fingerprint(Path file, IntPredicate families) throws RocksDBException {
+    return walk(file, families, /* readsValues= */ false);
+  }
+
+  private static long walk(Path file, IntPredicate families, boolean readsValues)
+      throws RocksDBException {
     // A stream of a file, unlike a channel, survives an interrupt.
     try (FileInputStream in = new FileInputStream(file.toFile())) {
-      new BlobFile(file, new BufferedInputStream(in, BUFFER_BYTES))
-          .check(file.toFile().length(), families);
+      return new BlobFile(file, in, readsValues).check(file.toFile().length(), families);
     } catch (FileNotFoundException e) {
       throw failure(Status.Code.IOError, "cannot open " + e.getMessage());
     } catch (IOException e) {
@@ -75,13 +90,13 @@ final class BlobFile {
     }
   }
 
-  private void check(long length, Set<Integer> families) throws IOException, RocksDBException {
+  private long check(long length, IntPredicate families) throws IOException, RocksDBException {
     require(length >= HEADER_BYTES + FOOTER_BYTES, "too few bytes");
-    ByteBuffer header = read(HEADER_BYTES);
+    ByteBuffer header = readFraming(HEADER_BYTES);
     require(
         header.getInt() == MAGIC
             && header.getInt() == 1
-            && families.contains(header.getInt())
+            && families.test(header.getInt())
             && header.get() == 0
             && COMPRESSIONS.contains(header.get())
             && header.getLong() == 0
@@ -91,20 +106,26 @@ final class BlobFile {
     for (; position < length - FOOTER_BYTES; records++) {
       checkRecord(length - FOOTER_BYTES);
     }
-    ByteBuffer footer = read(FOOTER_BYTES);
+    ByteBuffer footer = readFraming(FOOTER_BYTES);
     require(
         hasChecksum(FOOTER_BYTES - Integer.BYTES, footer)
             && footer.getInt() == MAGIC
             && footer.getLong() == records,
         "a wrong footer");
+    return fingerprint.getValue();
   }
 
   private void checkRecord(long end) throws IOException, RocksDBException {
-    ByteBuffer header = read(RECORD_HEADER_BYTES);
+    ByteBuffer header = readFraming(RECORD_HEADER_BYTES);
     require(hasChecksum(3 * Long.BYTES, header), "a checksum mismatch");
     long left = header.getLong() + header.getLong();
     int expected = header.getInt(RECORD_HEADER_BYTES - Integer.BYTES);
     require(left <= end - position, "a record that is cut off");
+    if (!readsValues) {
+      in.skipNBytes(left);
+      position += left;
+      return;
+    }
     CRC32C crc = new CRC32C();
     for (; left > 0; left -= BUFFER_BYTES) {
       crc.update(read((int) Math.min(left, BUFFER_BYTES)));
@@ -117,6 +138,12 @@ final class BlobFile {
     CRC32C crc = new CRC32C();
     crc.update(part.slice(0, bytes));
     return Checksums.masked(crc) == part.getInt(bytes);
+  }
+
+  private ByteBuffer readFraming(int bytes) throws IOException {
+    ByteBuffer part = read(bytes);
+    fingerprint.update(part.duplicate());
+    return part;
   }
 
   /** Returns the next bytes, which the next call overwrites. */
@@ -134,7 +161,7 @@ final class BlobFile {
     }
   }
 
-  private static RocksDBException failure(Status.Code code, String text) {
+  static RocksDBException failure(Status.Code code, String text) {
     return new RocksDBException(text, new Status(code, Status.SubCode.None, text));
   }
 }

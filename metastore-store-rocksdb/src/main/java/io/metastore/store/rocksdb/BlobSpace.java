@@ -1,5 +1,6 @@
 package io.metastore.store.rocksdb;
 
+import io.metastore.api.blob.SpaceLimits;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -9,7 +10,7 @@ import org.rocksdb.RocksDBException;
  *
  * @param files number of blob files
  * @param bytes their size
- * @param garbageBytes the part of that size which no key refers to any more
+ * @param garbageBytes the part of that size which merges have found to be dead
  * @param tableBytes size of the family's other files, which each step of a collection rewrites
  */
 record BlobSpace(long files, long bytes, long garbageBytes, long tableBytes) {
@@ -26,11 +27,6 @@ record BlobSpace(long files, long bytes, long garbageBytes, long tableBytes) {
   /** With less garbage, a collection would write very much for each byte that it frees. */
   private static final int GARBAGE_SHARE_MIN = 16;
 
-  // A member refuses puts until its disk has somewhat more room than its reserve (ADR 12). These
-  // bounds lie above the two parts of that room, so that garbage does not cause the refusal.
-  private static final long WORKING_BYTES = 256L << 20;
-  private static final long REWRITE_BYTES_MAX = 2560L << 20;
-
   // Each flush makes a file, however small, and a single live value keeps it.
   private static final int FILES_FREE = 64;
   private static final long MEAN_FILE_BYTES_MIN = 2L << 20;
@@ -46,24 +42,19 @@ record BlobSpace(long files, long bytes, long garbageBytes, long tableBytes) {
         rocks.getLongProperty(family, "rocksdb.live-sst-files-size"));
   }
 
+  /** Returns the size of the blob files without their known garbage. */
+  long liveBlobBytes() {
+    return bytes - garbageBytes;
+  }
+
   /** Returns true if a collection is due without a request, on a disk with so many free bytes. */
-  boolean isDue(long freeBytes) {
-    long live = bytes - garbageBytes + tableBytes;
+  boolean isDue(long freeBytes, SpaceLimits limits) {
+    long live = liveBlobBytes() + tableBytes;
+    boolean scarce = freeBytes < Math.max(limits.freeBytesMin(), 2 * garbageBytes);
     return garbageBytes > GARBAGE_BYTES_FREE + GARBAGE_PER_LIVE_BYTE * live
-        || (isScarce(freeBytes) && garbageBytes > live / GARBAGE_SHARE_MIN)
+        || (scarce && garbageBytes > live / GARBAGE_SHARE_MIN)
         || (files > FILES_FREE + (bytes + tableBytes) / MEAN_FILE_BYTES_MIN
             && stepFiles(freeBytes) >= JOINED_FILES_MIN);
-  }
-
-  private boolean isScarce(long freeBytes) {
-    // Twice the size, because the reserve is for the other families too.
-    long reserve = WORKING_BYTES + Math.min(2 * (bytes + tableBytes), REWRITE_BYTES_MAX);
-    return freeBytes < Math.max(reserve, 2 * garbageBytes);
-  }
-
-  /** Returns true if a request to free space has something to gain. */
-  boolean hasGarbage() {
-    return garbageBytes > bytes / 100;
   }
 
   /**
@@ -74,6 +65,6 @@ record BlobSpace(long files, long bytes, long garbageBytes, long tableBytes) {
     long wanted = Math.min(files, (long) Math.ceil(files * share));
     // A step writes before it frees anything, and a full disk stops RocksDB.
     long room = freeBytes / 2 - tableBytes;
-    return bytes - garbageBytes <= room ? wanted : Math.clamp(room / FILE_BYTES, 0, wanted);
+    return liveBlobBytes() <= room ? wanted : Math.clamp(room / FILE_BYTES, 0, wanted);
   }
 }

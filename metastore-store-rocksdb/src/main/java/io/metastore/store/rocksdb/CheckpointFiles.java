@@ -3,11 +3,9 @@ package io.metastore.store.rocksdb;
 import io.metastore.api.file.DurableFiles;
 import io.metastore.api.storage.StorageException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -50,7 +48,7 @@ final class CheckpointFiles {
         text.append(line(file)).append('\n');
       }
     }
-    DurableFiles.write(directory.resolve(LIST), seal(text.toString()));
+    DurableFiles.write(directory.resolve(LIST), Checksums.seal(text.toString()));
     DurableFiles.syncDirectory(directory);
   }
 
@@ -101,19 +99,12 @@ final class CheckpointFiles {
     return name + " " + Files.size(file) + " " + checksum;
   }
 
-  private static byte[] seal(String text) {
-    String checksum = Checksums.of(text.getBytes(StandardCharsets.UTF_8));
-    return (text + checksum + "\n").getBytes(StandardCharsets.UTF_8);
-  }
-
   private static List<String> unseal(Path list) throws IOException {
-    byte[] content = Files.readAllBytes(list);
-    String text = new String(content, StandardCharsets.UTF_8);
-    int end = text.lastIndexOf('\n', Math.max(0, text.length() - 2)) + 1;
-    String body = text.substring(0, end);
-    if (!Arrays.equals(content, seal(body)) || !body.startsWith(HEADER + "\n")) {
-      throw new StorageException(list + " is damaged; take another checkpoint");
-    }
-    return body.lines().skip(1).toList();
+    return Checksums.unseal(Files.readAllBytes(list))
+        .filter(lines -> lines.startsWith(HEADER + "\n"))
+        .orElseThrow(() -> new StorageException(list + " is damaged; take another checkpoint"))
+        .lines()
+        .skip(1)
+        .toList();
   }
 }

@@ -73,14 +73,17 @@ final class CheckpointRestorer {
 
   /** Takes files from a queue and verifies them. Empties the queue if one is damaged. */
   private static Optional<RocksDBException> firstDamage(
-      Queue<Path> files, Database database, BooleanSupplier interrupted) {
+      Queue<Path> files,
+      Database database,
+      BlobFingerprints fingerprints,
+      BooleanSupplier interrupted) {
     try {
       while (!interrupted.getAsBoolean()) {
         Path file = files.poll();
         if (file == null) {
           break;
         }
-        FileChecks.verify(file, database);
+        FileChecks.verify(file, database, fingerprints);
       }
       return Optional.empty();
     } catch (RocksDBException e) {
@@ -90,7 +93,9 @@ final class CheckpointRestorer {
   }
 
   /** Returns false if it was interrupted. */
-  private static boolean verifyData(Path checkpoint, Path directory, BooleanSupplier interrupted) {
+  private static boolean verifyData(Path checkpoint, Path directory, BooleanSupplier interrupted)
+      throws IOException {
+    BlobFingerprints fingerprints = BlobFingerprints.of(directory);
     try (Database database = Database.openReadOnly(directory)) {
       Queue<Path> files = new ConcurrentLinkedQueue<>(FileChecks.dataFiles(directory, database));
       // Two threads, because a backup or a new member waits for this.
@@ -98,13 +103,16 @@ final class CheckpointRestorer {
           Executors.newSingleThreadExecutor(
               Thread.ofPlatform().daemon().name("rocksdb-verify").factory())) {
         var other =
-            CompletableFuture.supplyAsync(() -> firstDamage(files, database, interrupted), second);
+            CompletableFuture.supplyAsync(
+                () -> firstDamage(files, database, fingerprints, interrupted), second);
         Optional<RocksDBException> damage =
-            firstDamage(files, database, interrupted).or(other::join);
+            firstDamage(files, database, fingerprints, interrupted).or(other::join);
         if (damage.isPresent()) {
           throw damage.get();
         }
       }
+      // Copies have new times, for which the first start would read them again.
+      fingerprints.update(database);
       return files.isEmpty();
     } catch (RocksDBException e) {
       throw new StorageException(

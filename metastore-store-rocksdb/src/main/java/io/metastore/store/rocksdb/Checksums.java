@@ -2,8 +2,11 @@ package io.metastore.store.rocksdb;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
@@ -17,6 +20,19 @@ final class Checksums {
     CRC32C crc = new CRC32C();
     crc.update(content);
     return Long.toHexString(crc.getValue());
+  }
+
+  /** Returns lines of text, followed by a line with their checksum. */
+  static byte[] seal(String lines) {
+    String checksum = of(lines.getBytes(StandardCharsets.UTF_8));
+    return (lines + checksum + "\n").getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Returns the lines that were sealed; empty if the content is damaged. */
+  static Optional<String> unseal(byte[] content) {
+    String text = new String(content, StandardCharsets.UTF_8);
+    String lines = text.substring(0, text.lastIndexOf('\n', Math.max(0, text.length() - 2)) + 1);
+    return Arrays.equals(content, seal(lines)) ? Optional.of(lines) : Optional.empty();
   }
 
   /** Returns a checksum in the form that RocksDB's files have (util/crc32c.h). */

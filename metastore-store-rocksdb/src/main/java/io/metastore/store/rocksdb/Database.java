@@ -30,12 +30,16 @@ final class Database implements AutoCloseable {
 
   private final RocksDB rocks;
   private final NativeOptions options;
+  private final boolean writable;
+  private final RecentBlobs recentBlobs = new RecentBlobs();
   private final ReadLatency latency = new ReadLatency();
   // Indexed by Keyspace.ordinal(), as every read and every operation of a batch looks one up. The
   // disk has the names of the families, not their order.
   private final ColumnFamilyHandle[] families;
 
-  private Database(RocksDB rocks, NativeOptions options, List<ColumnFamilyHandle> handles) {
+  private Database(
+      RocksDB rocks, NativeOptions options, List<ColumnFamilyHandle> handles, boolean writable) {
+    this.writable = writable;
     this.rocks = rocks;
     this.options = options;
     this.families = handles.toArray(new ColumnFamilyHandle[0]);
@@ -90,7 +94,7 @@ final class Database implements AutoCloseable {
               ? RocksDB.openReadOnly(options.database(), path, families, handles)
               : RocksDB.open(options.database(), path, families, handles);
       opened = true;
-      return new Database(rocks, options, handles);
+      return new Database(rocks, options, handles, access == Access.WRITE);
     } catch (RocksDBException e) {
       throw RocksDbErrors.opening(directory, e);
     } finally {
@@ -124,6 +128,14 @@ final class Database implements AutoCloseable {
 
   RocksDB rocks() {
     return rocks;
+  }
+
+  boolean isWritable() {
+    return writable;
+  }
+
+  RecentBlobs recentBlobs() {
+    return recentBlobs;
   }
 
   ReadLatency latency() {

@@ -17,7 +17,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
 /** Verification of the files of an open database, one at a time. Thread-safe. */
-record FileChecks(Path directory, Database database, Gate gate) {
+record FileChecks(Path directory, Database database, BlobFingerprints fingerprints, Gate gate) {
   // A manifest has RocksDB's log format (db/log_format.h): blocks of records, each of which begins
   // with its checksum, length and type.
   private static final int BLOCK_BYTES = 32 << 10;
@@ -70,9 +70,10 @@ record FileChecks(Path directory, Database database, Gate gate) {
   }
 
   /** Checks all blocks of a data file. */
-  static void verify(Path file, Database database) throws RocksDBException {
+  static void verify(Path file, Database database, BlobFingerprints fingerprints)
+      throws RocksDBException {
     if (BlobFile.isBlob(file.toString())) {
-      BlobFile.verify(file, database.blobFamilyIds());
+      fingerprints.verify(file, database.blobFamilyIds()::contains);
       return;
     }
     try (Options options =
@@ -85,7 +86,7 @@ record FileChecks(Path directory, Database database, Gate gate) {
 
   private void checkData(Path file) {
     try {
-      verify(file, database);
+      verify(file, database, fingerprints);
     } catch (RocksDBException e) {
       // A merge may remove the file at any time, but takes it from the list first.
       boolean missing = Files.notExists(file);

@@ -1,12 +1,13 @@
 package io.metastore.store.rocksdb;
 
+import io.metastore.api.storage.StorageException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,18 +82,18 @@ final class FullMerges {
     }
     try {
       flush.run();
-      CompactRangeOptions options = database.options().fullMerge();
+      boolean complete = true;
       for (ColumnFamilyHandle family : database.families()) {
-        // A merge writes its files before it deletes the old ones, and a full disk stops RocksDB.
-        long needed = 2 * database.rocks().getLongProperty(family, "rocksdb.live-sst-files-size");
-        if (needed <= directory.toFile().getUsableSpace()) {
-          database.rocks().compactRange(family, null, null, options);
-        } else {
-          LOG.warn("some files in {} are not merged: that needs {} free bytes", directory, needed);
-        }
+        complete &= blobs.merge(family);
       }
       // Only these merges have told RocksDB which values in its blob files are dead.
-      blobs.collect(BlobSpace::hasGarbage);
+      complete &= blobs.erase();
+      if (complete && !gate.isClosed()) {
+        LOG.info("removed data is erased from the files in {}", directory);
+      }
+    } catch (IOException e) {
+      throw new StorageException(
+          "cannot write " + directory + " (" + e + "); free space or make it writable", e);
     } catch (RocksDBException e) {
       throw RocksDbErrors.using(directory, "merge files", e);
     } finally {

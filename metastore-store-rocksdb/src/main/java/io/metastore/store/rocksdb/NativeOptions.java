@@ -41,11 +41,11 @@ final class NativeOptions implements AutoCloseable {
   static final List<Keyspace> BLOB_KEYSPACES =
       List.of(Keyspace.CURRENT, Keyspace.VERSIONS, Keyspace.VALUES);
 
-  /** Smaller values stay beside their keys, where several share a block and its compression. */
-  static final int BLOB_BYTES_MIN = 3 << 10;
+  /** Smaller values stay beside their keys, where three or more share a block's compression. */
+  static final int BLOB_BYTES_MIN = 4 << 10;
 
   /** A smaller value of VALUES costs less in a table, although each merge writes it again. */
-  private static final int PACKED_BLOB_BYTES_MIN = 512;
+  static final int PACKED_BLOB_BYTES_MIN = 512;
 
   private static final long MIB = 1L << 20;
 

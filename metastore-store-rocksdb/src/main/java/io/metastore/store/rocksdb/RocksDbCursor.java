@@ -146,6 +146,11 @@ final class RocksDbCursor implements Cursor {
       probe.iterator().status();
       return true;
     } catch (RocksDBException e) {
+      if (RocksDbErrors.isBlobMiss(e)) {
+        boolean repeated = view.recentBlobs().contains(range.from());
+        view.recentBlobs().add(range.from());
+        return repeated;
+      }
       if (RocksDbErrors.isCacheMiss(e)) {
         return false;
       }

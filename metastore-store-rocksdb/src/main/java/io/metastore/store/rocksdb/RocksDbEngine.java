@@ -1,6 +1,7 @@
 package io.metastore.store.rocksdb;
 
 import io.metastore.api.blob.BlobFileEngine;
+import io.metastore.api.blob.SpaceLimits;
 import io.metastore.api.file.DurableFiles;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageException;
@@ -26,6 +27,7 @@ final class RocksDbEngine implements BlobFileEngine {
   private final Database database;
   private final FullMerges merges;
   private final BlobCollector blobs;
+  private final BlobFingerprints fingerprints;
 
   // Entered by a call for its duration, and by a view from its opening until it is freed.
   private final CompletableFuture<Void> empty = new CompletableFuture<>();
@@ -48,13 +50,14 @@ final class RocksDbEngine implements BlobFileEngine {
   // Written under formatLock.
   private volatile DiskFormat format;
 
-  private RocksDbEngine(Path directory, Database database) {
+  private RocksDbEngine(Path directory, Database database, BlobFingerprints fingerprints) {
     this.format = StoreMarkers.format(directory);
     this.directory = directory;
     this.database = database;
+    this.fingerprints = fingerprints;
     this.fileRate =
         new FileWriteRate(database.options().fileRate(), this::delaysWrites, this::backlogBytes);
-    this.blobs = new BlobCollector(directory, database, gate);
+    this.blobs = new BlobCollector(directory, database, fingerprints, gate);
     this.merges = new FullMerges(directory, database, gate, this::flush, blobs);
   }
 
@@ -71,6 +74,8 @@ final class RocksDbEngine implements BlobFileEngine {
       } else {
         ManifestChecksum.check(real);
       }
+      BlobFingerprints fingerprints = BlobFingerprints.of(real);
+      fingerprints.setAsideWrongFiles();
       LeftBlobFiles left = LeftBlobFiles.in(real);
       database = Database.open(real, settings, create);
       left.deleteUnused(database);
@@ -78,7 +83,7 @@ final class RocksDbEngine implements BlobFileEngine {
         StoreMarkers.endCreation(real);
       }
       ManifestChecksum.write(real);
-      RocksDbEngine engine = new RocksDbEngine(directory, database);
+      RocksDbEngine engine = new RocksDbEngine(directory, database, fingerprints);
       opened = true;
       return engine;
     } catch (IOException e) {
@@ -92,9 +97,17 @@ final class RocksDbEngine implements BlobFileEngine {
   }
 
   static RocksDbEngine openDamaged(Path directory, RocksDbSettings settings) {
-    return StoreMarkers.isNew(directory)
-        ? open(directory, settings)
-        : new RocksDbEngine(directory, Database.openDamaged(directory, settings));
+    if (StoreMarkers.isNew(directory)) {
+      return open(directory, settings);
+    }
+    try {
+      BlobFingerprints fingerprints = BlobFingerprints.of(directory);
+      fingerprints.setAsideWrongFiles();
+      return new RocksDbEngine(directory, Database.openDamaged(directory, settings), fingerprints);
+    } catch (IOException e) {
+      throw new StorageException(
+          "cannot check " + directory + " (" + e + "); make it readable and writable", e);
+    }
   }
 
   @Override
@@ -173,6 +186,7 @@ final class RocksDbEngine implements BlobFileEngine {
     try {
       flushAll();
       ManifestChecksum.write(directory);
+      fingerprints.update(database);
     } catch (RocksDBException e) {
       throw RocksDbErrors.using(directory, "flush", e);
     } catch (IOException e) {
@@ -209,8 +223,11 @@ final class RocksDbEngine implements BlobFileEngine {
       StoreMarkers.requireNative(absolute);
       // A checkpoint holds only flushed files, as RocksDB's own log is off.
       flushAll();
+      fingerprints.update(database);
+      BlobFingerprints.Copy known = fingerprints.copy();
       checkpoint.createCheckpoint(absolute.toString());
       created = true;
+      known.writeTo(target);
       CheckpointFiles.write(target, format);
       DurableFiles.syncName(absolute);
       done = true;
@@ -237,7 +254,7 @@ final class RocksDbEngine implements BlobFileEngine {
 
   @Override
   public List<Runnable> verifications() {
-    return whileOpen("list files", new FileChecks(directory, database, gate)::steps);
+    return whileOpen("list files", new FileChecks(directory, database, fingerprints, gate)::steps);
   }
 
   @Override
@@ -275,13 +292,19 @@ final class RocksDbEngine implements BlobFileEngine {
   }
 
   @Override
+  public void limitSpace(SpaceLimits limits) {
+    blobs.limit(limits);
+  }
+
+  @Override
   public long blobGarbageBytes() {
     return whileOpen("read sizes", () -> RocksDbFigures.blobGarbageBytes(database));
   }
 
   @Override
   public boolean lacksBlobs() {
-    return whileOpen("list files", new FileChecks(directory, database, gate)::lacksBlobs);
+    return whileOpen(
+        "list files", new FileChecks(directory, database, fingerprints, gate)::lacksBlobs);
   }
 
   @Override

@@ -57,6 +57,11 @@ final class RocksDbErrors {
     return status != null && status.getCode() == Status.Code.Incomplete;
   }
 
+  /** Returns true if such a read has found its key, and needs only a blob file. */
+  static boolean isBlobMiss(RocksDBException e) {
+    return isCacheMiss(e) && String.valueOf(e.getMessage()).contains("Cannot read blob");
+  }
+
   private static boolean isDamage(RocksDBException e) {
     Status status = e.getStatus();
     return status != null && status.getCode() == Status.Code.Corruption;

@@ -88,15 +88,28 @@ final class RocksDbFigures {
     return database.rocks().getAggregatedLongProperty("rocksdb.estimate-pending-compaction-bytes");
   }
 
+  /** Returns true if a family has tables above its last level, which may overwrite older rows. */
+  static boolean hasUnmergedTables(Database database, ColumnFamilyHandle family)
+      throws RocksDBException {
+    return tables(database, family, LEVELS - 1) > 0;
+  }
+
   // RocksDB reports the number of files for each level only, and as text.
+  private static long tables(Database database, ColumnFamilyHandle family, int levels)
+      throws RocksDBException {
+    long files = 0;
+    for (int level = 0; level < levels; level++) {
+      files +=
+          Long.parseLong(
+              database.rocks().getProperty(family, "rocksdb.num-files-at-level" + level));
+    }
+    return files;
+  }
+
   private static long dataFiles(Database database) throws RocksDBException {
     long files = database.rocks().getAggregatedLongProperty("rocksdb.num-blob-files");
     for (ColumnFamilyHandle family : database.families()) {
-      for (int level = 0; level < LEVELS; level++) {
-        files +=
-            Long.parseLong(
-                database.rocks().getProperty(family, "rocksdb.num-files-at-level" + level));
-      }
+      files += tables(database, family, LEVELS);
     }
     return files;
   }

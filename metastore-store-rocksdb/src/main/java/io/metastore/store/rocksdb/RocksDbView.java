@@ -63,7 +63,9 @@ final class RocksDbView implements StorageView {
     try {
       long began = probe.now();
       byte[] value = database.rocks().get(database.family(keyspace), options, key);
-      latency().record(probe, probe.now() - began, value == null ? 0 : value.length);
+      int valueBytes = value == null ? 0 : value.length;
+      latency().record(probe, probe.now() - began, valueBytes);
+      recentBlobs().read(keyspace, key, valueBytes);
       return Optional.ofNullable(value);
     } catch (RocksDBException e) {
       throw failure(e);
@@ -79,14 +81,15 @@ final class RocksDbView implements StorageView {
     }
     enter();
     try {
-      ColumnFamilyHandle family = database.family(keyspace);
-      List<byte[]> found =
-          database.rocks().multiGetAsList(options, Collections.nCopies(keys.size(), family), keys);
       List<Optional<byte[]>> values = new ArrayList<>(keys.size());
-      for (byte[] key : keys) {
-        byte[] value = found.get(values.size());
+      // The first key is read alone, as a sample of the disk's speed.
+      values.add(get(keyspace, keys.getFirst()));
+      List<byte[]> rest = keys.subList(1, keys.size());
+      List<ColumnFamilyHandle> families =
+          Collections.nCopies(rest.size(), database.family(keyspace));
+      for (byte[] value : database.rocks().multiGetAsList(options, families, rest)) {
         // The binding also returns null for a key that it failed to read. A get throws the error.
-        values.add(value == null ? get(keyspace, key) : Optional.of(value));
+        values.add(value == null ? get(keyspace, keys.get(values.size())) : Optional.of(value));
       }
       return values;
     } catch (RocksDBException e) {
@@ -105,6 +108,7 @@ final class RocksDbView implements StorageView {
       byte[] prefix = new byte[length];
       int valueBytes = database.rocks().get(database.family(keyspace), options, key, prefix);
       latency().record(probe, probe.now() - began, Math.max(valueBytes, 0));
+      recentBlobs().read(keyspace, key, valueBytes);
       return valueBytes == RocksDB.NOT_FOUND
           ? Optional.empty()
           : Optional.of(valueBytes < length ? Arrays.copyOf(prefix, valueBytes) : prefix);
@@ -124,7 +128,7 @@ final class RocksDbView implements StorageView {
       return true;
     } catch (RocksDBException e) {
       if (RocksDbErrors.isCacheMiss(e)) {
-        return false;
+        return RocksDbErrors.isBlobMiss(e) && recentBlobs().contains(key);
       }
       throw failure(e);
     } finally {
@@ -195,6 +199,10 @@ final class RocksDbView implements StorageView {
     if (keyspace == Keyspace.CURRENT) {
       emptySpans.learn(range, first, moment);
     }
+  }
+
+  RecentBlobs recentBlobs() {
+    return database.recentBlobs();
   }
 
   ReadLatency latency() {

@@ -1,5 +1,6 @@
 package io.metastore.store.rocksdb;
 
+import static io.metastore.api.blob.SpaceLimits.NONE;
 import static io.metastore.store.rocksdb.BlobStores.blobFiles;
 import static io.metastore.store.rocksdb.BlobStores.figure;
 import static io.metastore.store.rocksdb.BlobStores.key;
@@ -11,11 +12,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.blob.BlobFileEngine;
+import io.metastore.api.blob.SpaceLimits;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageSizes;
 import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
 import io.metastore.testkit.storage.TestThreads;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,6 +29,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests of the space that blob files take. */
 final class BlobCollectorTest {
@@ -112,7 +119,8 @@ final class BlobCollectorTest {
       flushes(engine, 2, (int) MIB);
       engine.reclaimSpace().get(2, TimeUnit.MINUTES);
       long before = figure(engine, "compaction_written_bytes");
-      Path kept = blobFiles(store).getLast();
+      TestThreads.await("the deletion of a file", () -> blobFiles(store).size() == 2);
+      Path kept = blobFiles(store).getFirst();
       for (int n = 0; n < 4; n++) {
         put(engine, 1, new byte[1]);
         engine.flush();
@@ -164,25 +172,79 @@ final class BlobCollectorTest {
   @Test
   void aLargeStoreIsCollectedOnlyForMuchGarbageAndInSmallSteps() {
     long plenty = Long.MAX_VALUE;
-    assertFalse(new BlobSpace(400, 10_000 * MIB, 0, 100 * MIB).isDue(0));
-    assertFalse(new BlobSpace(400, 10_000 * MIB, 2500 * MIB, 100 * MIB).isDue(plenty));
-    assertTrue(new BlobSpace(400, 10_000 * MIB, 2500 * MIB, 100 * MIB).isDue(4000 * MIB));
+    assertFalse(new BlobSpace(400, 10_000 * MIB, 0, 100 * MIB).isDue(0, NONE));
+    assertFalse(new BlobSpace(400, 10_000 * MIB, 2500 * MIB, 100 * MIB).isDue(plenty, NONE));
+    assertTrue(new BlobSpace(400, 10_000 * MIB, 2500 * MIB, 100 * MIB).isDue(4000 * MIB, NONE));
     BlobSpace due = new BlobSpace(400, 10_000 * MIB, 3100 * MIB, 100 * MIB);
-    assertTrue(due.isDue(plenty));
+    assertTrue(due.isDue(plenty, NONE));
     assertEquals(4, due.stepFiles(plenty));
     assertEquals(1, due.stepFiles(300 * MIB));
     assertEquals(0, due.stepFiles(250 * MIB));
     // Each step would rewrite all the small values.
-    assertFalse(new BlobSpace(100, 500 * MIB, 400 * MIB, 10_000 * MIB).isDue(plenty));
+    assertFalse(new BlobSpace(100, 500 * MIB, 400 * MIB, 10_000 * MIB).isDue(plenty, NONE));
   }
 
-  /** The free space is that from which a member with such a store accepts puts again (ADR 12). */
   @Test
-  void garbageDoesNotKeepTheAlarmOfADiskRaised() {
-    assertTrue(new BlobSpace(8, 126 * MIB, 42 * MIB, MIB).isDue(290 * MIB));
-    assertTrue(new BlobSpace(64, 2000 * MIB, 300 * MIB, MIB).isDue(2400 * MIB));
-    assertTrue(new BlobSpace(400, 10_000 * MIB, 700 * MIB, MIB).isDue(2450 * MIB));
-    assertFalse(new BlobSpace(8, 126 * MIB, 42 * MIB, MIB).isDue(1000 * MIB));
-    assertFalse(new BlobSpace(400, 10_000 * MIB, 700 * MIB, MIB).isDue(4000 * MIB));
+  void garbageDoesNotKeepTheAlarmOfADiskRaised() throws Exception {
+    try (BlobFileEngine engine = BlobStores.open(store)) {
+      flushes(engine, 4, (int) MIB);
+      engine.limitSpace(new SpaceLimits(Long.MAX_VALUE, -1));
+      TestThreads.await("free space", () -> engine.sizes().totalBytes() < 2 * MIB);
+      assertColdValues(engine, 4);
+    }
+  }
+
+  /** Two flushes are too few for RocksDB to merge them. */
+  @Test
+  void overwrittenValuesDoNotFillTheQuota() throws Exception {
+    try (BlobFileEngine engine = BlobStores.open(store)) {
+      engine.limitSpace(new SpaceLimits(0, 10 * MIB));
+      flushes(engine, 1, 4 * (int) MIB);
+      engine.reclaimSpace().get(2, TimeUnit.MINUTES);
+      put(engine, 0, value(1, 4 * (int) MIB));
+      engine.flush();
+      TestThreads.await("a merge", () -> engine.sizes().inUseBytes() < 5 * MIB);
+      assertTrue(figure(engine, "compaction_written_bytes") < MIB, "no value is moved");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CURRENT", "VERSIONS", "VALUES"})
+  void aRequestErasesOneValueAmongManyAndLeavesNewerFilesAlone(Keyspace keyspace) throws Exception {
+    try (BlobFileEngine engine = BlobStores.open(store)) {
+      for (int file = 0; file < 3; file++) {
+        WriteBatch batch = new WriteBatch();
+        for (int n = 200 * file; n < 200 * (file + 1); n++) {
+          batch.put(keyspace, key(n), value(n, SMALL));
+        }
+        engine.commit(batch);
+        engine.flush();
+      }
+      Path newest = blobFiles(store).getLast();
+      String secret = new String(value(300, SMALL), 1000, 64, StandardCharsets.ISO_8859_1);
+      assertTrue(anyFileHas(secret));
+      WriteBatch delete = new WriteBatch();
+      delete.delete(keyspace, key(300));
+      engine.commit(delete);
+
+      engine.reclaimSpace().get(2, TimeUnit.MINUTES);
+      assertEquals(0, engine.blobGarbageBytes());
+      TestThreads.await("the deletion of files", () -> !anyFileHas(secret));
+      assertTrue(blobFiles(store).contains(newest));
+    }
+  }
+
+  private boolean anyFileHas(String text) {
+    for (Path file : blobFiles(store)) {
+      try {
+        if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+          return true;
+        }
+      } catch (IOException deletedMeanwhile) {
+        // The next look tells.
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -13,6 +13,8 @@ import io.metastore.store.rocksdb.ReadLatency.Probe;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class ReadLatencyTest {
   private static final long SLOW = 2_000_000;
@@ -59,6 +61,25 @@ final class ReadLatencyTest {
         latency.record(Probe.MISS, SLOW, 1 << 20);
       }
       assertFalse(latency.isSlow());
+    }
+  }
+
+  /** As fast misses, the reads of hot values would hide a slow disk. */
+  @ParameterizedTest
+  @EnumSource(names = {"CURRENT", "VALUES"})
+  void largeValueCountsAsCachedOnceItWasRead(Keyspace keyspace, @TempDir Path directory) {
+    WriteBatch batch = new WriteBatch();
+    for (int n = 0; n < 2; n++) {
+      batch.put(keyspace, BlobStores.key(n), BlobStores.value(n, 5000));
+    }
+    try (StorageEngine engine = BlobStores.open(directory)) {
+      engine.commit(batch);
+      engine.flush();
+      try (StorageView view = engine.view()) {
+        assertTrue(view.get(keyspace, BlobStores.key(0)).isPresent());
+        assertTrue(view.isCached(keyspace, BlobStores.key(0)));
+        assertFalse(view.isCached(keyspace, BlobStores.key(1)));
+      }
     }
   }
 

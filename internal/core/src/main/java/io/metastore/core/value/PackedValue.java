@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record PackedValue(Codec codec, int length, int checksum, ByteString bytes) {
   /** A shorter value is not packed. It compresses better in a block, with its neighbours. */
-  public static final int LENGTH_MIN = 3 << 10;
+  public static final int LENGTH_MIN = 4 << 10;
 
   /** No block of LZ4 unpacks to more than this many times its size. */
   private static final long LZ4_RATIO_MAX = 255;

@@ -1,7 +1,6 @@
 package io.metastore.core.mvcc;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
@@ -75,10 +74,8 @@ public final class SeparateValues {
       throw damage(view, key, header, "it is missing");
     }
     try {
-      ByteString bytes = UnsafeByteOperations.unsafeWrap(row, 1, row.length - 1);
-      return new PackedValue(
-              PackedValue.Codec.of(row[0]), header.valueLength(), header.checksum(), bytes)
-          .unpack();
+      return PackedValue.unpack(
+          PackedValue.Codec.of(row[0]), header.valueLength(), header.checksum(), row, 1);
     } catch (StorageException e) {
       throw damage(view, key, header, String.valueOf(e.getMessage()));
     }

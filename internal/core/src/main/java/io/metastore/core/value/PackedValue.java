@@ -96,16 +96,33 @@ public record PackedValue(Codec codec, int length, int checksum, ByteString byte
    * @throws StorageException that reports damage, if the result has another length or checksum
    */
   public ByteString unpack() {
-    ByteString value =
-        switch (codec) {
-          case NONE -> bytes;
-          case LZ4 -> decompress();
-        };
-    int found = checksumOf(value);
+    if (codec == Codec.NONE) {
+      requireChecksum(checksumOf(bytes));
+      return bytes;
+    }
+    return unpack(bytes.toByteArray(), 0);
+  }
+
+  /** Unpacks the end of an array without copying it first. The value may share the array. */
+  public static ByteString unpack(Codec codec, int length, int checksum, byte[] from, int offset) {
+    ByteString bytes = UnsafeByteOperations.unsafeWrap(from, offset, from.length - offset);
+    return new PackedValue(codec, length, checksum, bytes).unpack(from, offset);
+  }
+
+  private ByteString unpack(byte[] from, int offset) {
+    byte[] value = codec == Codec.NONE ? from : decompress(from, offset);
+    int start = value.length - length;
+    // Not checksumOf: the JDK would copy the read-only buffer of a ByteString.
+    CRC32C crc = new CRC32C();
+    crc.update(value, start, length);
+    requireChecksum((int) crc.getValue());
+    return UnsafeByteOperations.unsafeWrap(value, start, length);
+  }
+
+  private void requireChecksum(int found) {
     if (found != checksum) {
       throw damage("has the checksum %08x instead of %08x".formatted(found, checksum), null);
     }
-    return value;
   }
 
   /** Returns the CRC32C of an unpacked value. */
@@ -123,18 +140,18 @@ public record PackedValue(Codec codec, int length, int checksum, ByteString byte
     return "%d bytes in %d (%s)".formatted(length, bytes.size(), codec);
   }
 
-  private ByteString decompress() {
+  private byte[] decompress(byte[] from, int offset) {
     byte[] value = new byte[length];
     int found;
     try {
-      found = LZ4.safeDecompressor().decompress(bytes.toByteArray(), value);
+      found = LZ4.safeDecompressor().decompress(from, offset, from.length - offset, value, 0);
     } catch (LZ4Exception | IndexOutOfBoundsException e) {
       throw damage("cannot be unpacked to its " + length + " bytes", e);
     }
     if (found != length) {
       throw damage("unpacks to %d bytes instead of %d".formatted(found, length), null);
     }
-    return UnsafeByteOperations.unsafeWrap(value);
+    return value;
   }
 
   private static StorageException damage(String problem, @Nullable Throwable cause) {

@@ -46,6 +46,11 @@ import io.metastore.core.message.OriginsRequest;
 import io.metastore.core.message.OriginsResponse;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
+import io.metastore.core.message.QuotaListRequest;
+import io.metastore.core.message.QuotaRemoveRequest;
+import io.metastore.core.message.QuotaResponse;
+import io.metastore.core.message.QuotaSetRequest;
+import io.metastore.core.message.QuotaStatus;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.RangeStreamResponse;
@@ -389,6 +394,27 @@ public final class FakeStore implements MetadataStore {
   @Override
   public CompletableFuture<MirrorStatus> mirror(MirrorCommand command, Duration timeout) {
     return answer(MirrorStatus.getDefaultInstance(), timeout);
+  }
+
+  @Override
+  public CompletableFuture<QuotaResponse> quotaSet(QuotaSetRequest request, Duration timeout) {
+    return answer(QuotaResponse.newBuilder().setHeader(header()).build(), timeout);
+  }
+
+  @Override
+  public CompletableFuture<QuotaResponse> quotaRemove(
+      QuotaRemoveRequest request, Duration timeout) {
+    return answer(QuotaResponse.newBuilder().setHeader(header()).build(), timeout);
+  }
+
+  @Override
+  public CompletableFuture<QuotaResponse> quotaList(QuotaListRequest request, Duration timeout) {
+    return answer(QuotaResponse.newBuilder().setHeader(header()).build(), timeout);
+  }
+
+  @Override
+  public List<QuotaStatus> quotas() {
+    return List.of();
   }
 
   @Override

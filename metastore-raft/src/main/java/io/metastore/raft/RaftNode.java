@@ -109,7 +109,7 @@ final class RaftNode implements Node, TestHooks {
     timer = ScopeTimer.start(timerScope);
 
     replication = new Replication(start, memory, disks, views, timer, store.damage());
-    upkeep = new StoreUpkeep(start, memory, engine, views, readers.replies, replication.clock());
+    upkeep = new StoreUpkeep(start, memory, engine, views, readers.replies, replication, timer);
     clients =
         new ClientServices(
             options, memory, views, readers, replication, upkeep.maintenance(), timer);

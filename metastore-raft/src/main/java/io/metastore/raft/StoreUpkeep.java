@@ -14,10 +14,12 @@ import io.metastore.core.count.CountIndex;
 import io.metastore.core.count.CountIndexer;
 import io.metastore.core.count.CountLimits;
 import io.metastore.core.keyindex.KeyIndexer;
+import io.metastore.core.prefixquota.QuotaRecounter;
 import io.metastore.core.quota.ContentSize;
 import io.metastore.core.quota.MemoryGuard;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.reply.LargeReplies;
+import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.apply.ApplyLoop;
@@ -39,7 +41,6 @@ import io.metastore.raft.snapshot.StoreReplacement;
 import io.metastore.raft.snapshot.StoreSnapshots;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -70,6 +71,7 @@ final class StoreUpkeep {
   private final ContentSize contents;
   private final Quota quota;
   private final MemoryGuard memoryGuard;
+  private final QuotaRecounter quotaRecounter;
   // Set during the start.
   private volatile CopyProgress copy = new CopyProgress();
 
@@ -79,7 +81,8 @@ final class StoreUpkeep {
       ReplaceableEngine engine,
       PublishedStore views,
       LargeReplies replies,
-      InstantSource clock) {
+      Replication replication,
+      ScopeTimer timer) {
     this.options = start.options();
     this.directory = start.directory();
     this.defaultHistory = start.defaultHistory();
@@ -102,7 +105,7 @@ final class StoreUpkeep {
             engine,
             directory.path(),
             directory.identity().clusterId(),
-            clock,
+            replication.clock(),
             engine.damage()::suspect);
     clientSnapshots =
         new SnapshotSender(
@@ -127,6 +130,7 @@ final class StoreUpkeep {
     quota =
         new Quota(quotaBytes, this::usedBytes, System::nanoTime, contents, engine::reclaimSpace);
     memoryGuard = newMemoryGuard();
+    quotaRecounter = new QuotaRecounter(views::acquire, replication.consensus(), timer);
   }
 
   private long usedBytes() {
@@ -150,7 +154,7 @@ final class StoreUpkeep {
   /** Returns the parts that serve the maintenance requests of clients. */
   ReplicatedStore.Maintenance maintenance() {
     return new ReplicatedStore.Maintenance(
-        engine::sizes, compactor, quota, memoryGuard, clientSnapshots);
+        engine::sizes, compactor, quota, memoryGuard, clientSnapshots, quotaRecounter::whenCounted);
   }
 
   /** Returns the parts that follow each published view. */
@@ -200,6 +204,9 @@ final class StoreUpkeep {
     peerSnapshots.start(scope);
     // A platform thread: it scans the engine.
     scope.forkPlatformRetrying("memory-guard", scope.outlastingDamage(memoryGuard::run));
+    // A platform thread, for the same reason.
+    scope.forkPlatformRetrying(
+        "quota-count", scope.outlastingDamage(() -> quotaRecounter.run(views::isDistrusted)));
     if (views.isDistrusted()) {
       // A damaged engine may fail each write, which would end its rebuild.
       scope.fork(

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Requests to compact the history. Thread-safe. */
-record CompactionFacade(WritePath writes, Compactor compactor) {
+record CompactionFacade(WritePath writes, Compactor compactor, QuotaFacade quotas) {
   /** A physical compaction completes when this member has removed the data. */
   CompletableFuture<CompactionResponse> request(CompactionRequest request, Duration timeout) {
     CompletableFuture<CompactionResponse> compacted =
@@ -18,6 +18,9 @@ record CompactionFacade(WritePath writes, Compactor compactor) {
             timeout,
             CompactionResponse.Builder.class,
             response -> response.setHeader(writes.complete(response.getHeader())).build());
+    if (quotas.exist()) {
+      compacted = compacted.thenCompose(response -> quotas.afterCount(response, timeout));
+    }
     return request.getPhysical()
         ? compacted.thenCompose(
             response -> compactor.whenPurged(request.getRevision()).thenApply(purged -> response))

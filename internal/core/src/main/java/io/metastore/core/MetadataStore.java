@@ -34,6 +34,11 @@ import io.metastore.core.message.OriginsRequest;
 import io.metastore.core.message.OriginsResponse;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
+import io.metastore.core.message.QuotaListRequest;
+import io.metastore.core.message.QuotaRemoveRequest;
+import io.metastore.core.message.QuotaResponse;
+import io.metastore.core.message.QuotaSetRequest;
+import io.metastore.core.message.QuotaStatus;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.RevisionAtRequest;
@@ -207,6 +212,21 @@ public interface MetadataStore {
    * returns the state. After a timeout the same command may be sent again: it is executed once.
    */
   CompletableFuture<MirrorStatus> mirror(MirrorCommand command, Duration timeout);
+
+  /**
+   * Sets the quota of a prefix. The response waits up to two seconds for the count of its use, and
+   * so does the response to a compaction.
+   */
+  CompletableFuture<QuotaResponse> quotaSet(QuotaSetRequest request, Duration timeout);
+
+  /** Removes the quota of a prefix. The response has that quota, if there was one. */
+  CompletableFuture<QuotaResponse> quotaRemove(QuotaRemoveRequest request, Duration timeout);
+
+  /** Returns the quotas under which the caller may read or write a key. Linearizable. */
+  CompletableFuture<QuotaResponse> quotaList(QuotaListRequest request, Duration timeout);
+
+  /** Returns all quotas as this member knows them. Needs no leader, and checks no permission. */
+  List<QuotaStatus> quotas();
 
   /** Returns this member's own state. Needs no leader. */
   StatusResponse status();

@@ -42,6 +42,11 @@ import io.metastore.core.message.OriginsResponse;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
+import io.metastore.core.message.QuotaListRequest;
+import io.metastore.core.message.QuotaRemoveRequest;
+import io.metastore.core.message.QuotaResponse;
+import io.metastore.core.message.QuotaSetRequest;
+import io.metastore.core.message.QuotaStatus;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.RevisionAtRequest;
@@ -66,6 +71,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -152,13 +158,15 @@ public final class ReplicatedStore implements MetadataStore {
    * @param quota size limit of this member's store
    * @param memory limits of the contents that take memory
    * @param snapshots sends snapshots to clients
+   * @param quotaCounts waits for the counts of quotas that are due, at most for the given time
    */
   public record Maintenance(
       Supplier<StorageSizes> sizes,
       Compactor compactor,
       Quota quota,
       MemoryGuard memory,
-      SnapshotSender snapshots) {}
+      SnapshotSender snapshots,
+      Function<Duration, CompletableFuture<Boolean>> quotaCounts) {}
 
   /**
    * Settings of the façade.
@@ -314,7 +322,8 @@ public final class ReplicatedStore implements MetadataStore {
   @Override
   public CompletableFuture<CompactionResponse> compact(
       CompactionRequest request, Duration timeout) {
-    return new CompactionFacade(writes, parts.maintenance().compactor()).request(request, timeout);
+    return new CompactionFacade(writes, parts.maintenance().compactor(), quotaFacade())
+        .request(request, timeout);
   }
 
   @Override
@@ -369,6 +378,31 @@ public final class ReplicatedStore implements MetadataStore {
   public CompletableFuture<MirrorStatus> mirror(MirrorCommand command, Duration timeout) {
     return new MirrorFacade(parts.consensus(), writes, reads, parts.views())
         .request(command, timeout);
+  }
+
+  private QuotaFacade quotaFacade() {
+    return new QuotaFacade(writes, reads, parts.maintenance().quotaCounts());
+  }
+
+  @Override
+  public CompletableFuture<QuotaResponse> quotaSet(QuotaSetRequest request, Duration timeout) {
+    return quotaFacade().set(request, timeout);
+  }
+
+  @Override
+  public CompletableFuture<QuotaResponse> quotaRemove(
+      QuotaRemoveRequest request, Duration timeout) {
+    return quotaFacade().remove(request, timeout);
+  }
+
+  @Override
+  public CompletableFuture<QuotaResponse> quotaList(QuotaListRequest request, Duration timeout) {
+    return quotaFacade().list(timeout);
+  }
+
+  @Override
+  public List<QuotaStatus> quotas() {
+    return quotaFacade().local();
   }
 
   @Override

@@ -111,7 +111,7 @@ record WritePath(
             reply ->
                 switch (reply) {
                   case Reply.Done done -> complete.apply(responseType.cast(done.response()));
-                  case Reply.Refused refused -> throw refusal(refused.code());
+                  case Reply.Refused refused -> throw refusal(refused);
                 });
   }
 
@@ -148,11 +148,12 @@ record WritePath(
         response -> then.apply(response.setHeader(complete(response.getHeader())).build()));
   }
 
-  private static MetastoreException refusal(ErrorCode code) {
+  private static MetastoreException refusal(Reply.Refused refused) {
+    ErrorCode code = refused.code();
     return code == ErrorCode.REPLY_TOO_LARGE
         // Without a collector, the size of the reply is known only after the command was executed.
         ? new UnknownOutcomeException(code, code.text() + "; the request was executed")
-        : MetastoreException.of(code);
+        : MetastoreException.of(code, refused.message());
   }
 
   /** Runs on the caller's thread, so that values are packed in parallel, and by no stage. */

@@ -208,7 +208,8 @@ final class StoreRig implements AutoCloseable {
             new Quota(
                 quotaBytes, () -> 500, System::nanoTime, (cost, quota) -> false, this::reclaim),
             memory,
-            Engines.snapshots(published::acquire)),
+            Engines.snapshots(published::acquire),
+            wait -> CompletableFuture.completedFuture(true)),
         settings);
   }
 

@@ -18,6 +18,7 @@ import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.LeaseGrpc;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.grpc.stub.MirrorGrpc;
+import io.metastore.app.grpc.stub.QuotasGrpc;
 import io.metastore.app.grpc.stub.UpgradeGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
 import io.metastore.app.http.UnreadResponses;
@@ -135,6 +136,7 @@ public final class EtcdServices implements AutoCloseable {
     addCluster();
     addMaintenance(timer);
     addUpgrade();
+    addQuotas();
   }
 
   /**
@@ -292,6 +294,12 @@ public final class EtcdServices implements AutoCloseable {
         .whenComplete((done, failure) -> impatience.complete(null))
         // etcd's response has no header either.
         .thenApply(done -> DefragmentResponse.getDefaultInstance());
+  }
+
+  private void addQuotas() {
+    methods.addForAdmins(QuotasGrpc.getSetMethod(), MetadataStore::quotaSet);
+    methods.addForAdmins(QuotasGrpc.getRemoveMethod(), MetadataStore::quotaRemove);
+    methods.addStored(QuotasGrpc.getListMethod(), MetadataStore::quotaList);
   }
 
   private void addUpgrade() {

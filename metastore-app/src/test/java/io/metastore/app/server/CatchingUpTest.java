@@ -30,6 +30,7 @@ import io.metastore.app.grpc.stub.LeaseGrpc;
 import io.metastore.app.grpc.stub.LockGrpc;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.grpc.stub.MirrorGrpc;
+import io.metastore.app.grpc.stub.QuotasGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
 import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.core.message.StatusRequest;
@@ -60,6 +61,7 @@ final class CatchingUpTest {
           AuthGrpc.getServiceDescriptor(),
           LockGrpc.getServiceDescriptor(),
           ElectionGrpc.getServiceDescriptor(),
+          QuotasGrpc.getServiceDescriptor(),
           MirrorGrpc.getServiceDescriptor());
 
   private static TestServer neverCurrent() throws Exception {

@@ -8,6 +8,7 @@ import io.metastore.core.apply.StateMachine;
 import io.metastore.core.backup.store.StoreSource;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.prefixquota.QuotaRows;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.DirectoryAccess;
 import io.metastore.raft.directory.LogMark;
@@ -116,6 +117,8 @@ public final class StoppedMember implements AutoCloseable {
       StorageEngine copy = options.open(scratch);
       try {
         new Salvage(directory, names, missing).copy(options, copy);
+        // After the log, whose writes must meet the use that they met in the cluster.
+        QuotaRows.forgetUse(copy);
         StateMachine store = StateMachine.open(copy, LocalProposals.NONE);
         return new StoppedMember(directory, copy, store, store.acquire());
       } catch (IOException | RuntimeException | StartException e) {

@@ -65,6 +65,9 @@ final class NodePort implements StorePort {
     addAdmin(
         Call.MEMBER_REMOVE, (node, request, left) -> node.cluster().memberRemove(request, left));
     addAdmin(Call.ALARM, (node, request, left) -> node.store().alarm(request, left));
+    addAdmin(Call.QUOTA_SET, (node, request, left) -> node.store().quotaSet(request, left));
+    addAdmin(Call.QUOTA_REMOVE, (node, request, left) -> node.store().quotaRemove(request, left));
+    addAdmin(Call.QUOTAS, (node, request, left) -> node.store().quotaList(request, left));
     addAdmin(Call.AUTH_STATUS, (node, request, left) -> node.auth().status());
     addAdmin(Call.USERS, (node, request, left) -> node.auth().userList(TRUSTED));
     addAdmin(Call.USER_GET, (node, request, left) -> node.auth().userGet(TRUSTED, request));

@@ -227,7 +227,8 @@ final class Member {
                     views::acquire, Hooks::nanoTime, anyState -> true, () -> Long.MAX_VALUE),
                 new Quota(Quota.UNLIMITED, () -> 0, Hooks::nanoTime),
                 new MemoryGuard(Long.MAX_VALUE, null, views::acquire, () -> 0),
-                SNAPSHOTS),
+                SNAPSHOTS,
+                wait -> CompletableFuture.completedFuture(true)),
             new ReplicatedStore.Settings(
                 TTL_SECONDS,
                 1 << 20,

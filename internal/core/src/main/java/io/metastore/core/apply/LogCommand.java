@@ -12,6 +12,7 @@ import io.metastore.core.member.MemberCommands;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.ProposalOrBuilder;
 import io.metastore.core.message.PutRequest;
+import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.mirror.MirrorCommands;
 import io.metastore.core.mvcc.KeyCommands;
 import io.metastore.core.mvcc.LeaseCommands;
@@ -112,6 +113,16 @@ public final class LogCommand {
           (p, writer, ledger, index, ranges) ->
               MirrorCommands.apply(writer, ledger, p.getMirror()));
 
+  private static final LogCommand QUOTA =
+      new LogCommand(
+          Kind.CONTENTS,
+          p -> 0,
+          (p, writer, ledger, index, ranges) ->
+              writer
+                  .quotas()
+                  .apply(writer, p.getQuota())
+                  .setHeader(ResponseHeader.newBuilder().setRevision(writer.revision())));
+
   private static final LogCommand AUTH =
       new LogCommand(
           Kind.CONTENTS,
@@ -157,6 +168,7 @@ public final class LogCommand {
       case MEMBER -> proposal.getMember().hasSeal() ? SEAL : MEMBER;
       case DOWNGRADE -> DOWNGRADE;
       case MIRROR -> MIRROR;
+      case QUOTA -> QUOTA;
       case AUTH -> proposal.getAuth().hasIssueToken() ? LOGIN : AUTH;
       case REQUEST_NOT_SET -> UNKNOWN;
     };
@@ -206,7 +218,7 @@ public final class LogCommand {
                 .formatted(index, writer.view().writes() - writes),
             e);
       }
-      return new Reply.Refused(e.code());
+      return new Reply.Refused(e.code(), String.valueOf(e.getMessage()));
     }
   }
 
@@ -231,6 +243,7 @@ public final class LogCommand {
             code -> {
               throw MetastoreException.of(code);
             });
+    writer.quotas().check(writer, request);
     return Txns.put(writer, request, ranges);
   }
 

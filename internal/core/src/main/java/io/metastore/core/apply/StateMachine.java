@@ -26,6 +26,7 @@ import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.mvcc.range.RangeCollector;
 import io.metastore.core.origin.OriginWriter;
+import io.metastore.core.prefixquota.QuotaLedger;
 import io.metastore.core.reply.ExpectedReplies;
 import io.metastore.core.task.Burst;
 import java.nio.ByteBuffer;
@@ -55,6 +56,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
   // Used by the apply thread only.
   private AppliedEntries applied;
   private OriginWriter origins;
+  private QuotaLedger quotas;
   private boolean awaitsJump;
   private boolean draining;
   private boolean membersChanged;
@@ -77,6 +79,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
     this.replyRoom = new ReplyRoom(memory.bytes(MemoryShare.REPLY));
     this.applied = AppliedEntries.read(store.newest().view());
     this.origins = OriginWriter.after(store.newest());
+    this.quotas = new QuotaLedger(store.newest().view());
     this.awaitsJump = RevisionJump.isAwaited(store.newest().view());
     this.digests = new ChangeDigests(store.state().appliedIndex());
   }
@@ -185,6 +188,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
       foreignKeys.clear();
       applied = AppliedEntries.read(store.newest().view());
       origins = OriginWriter.after(store.newest());
+      quotas = new QuotaLedger(store.newest().view());
       awaitsJump = RevisionJump.isAwaited(store.newest().view());
       digests.restart(store.state().appliedIndex());
     }
@@ -192,6 +196,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
     MvccWriter writer =
         MvccWriter.begin(
             store.newest(), batch, cache, engine, limit, replyRoom, store.operations());
+    writer.countInto(quotas);
     writer.view().digestInto(digests);
     writer.view().prefetchWith(store.diskReaders());
     try {
@@ -228,6 +233,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
       }
     }
     origins.flush(writer.view());
+    quotas.flush(writer.view());
     StoreState after = writer.finish(lastIndex, commits.getLast().term());
     if (!ledger.tokenChanges().isEmpty()) {
       listeners.tokens().accept(ledger.tokenChanges());
@@ -268,6 +274,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
     foreignKeys.clear();
     applied = AppliedEntries.read(newest.view());
     origins = OriginWriter.after(newest);
+    quotas = new QuotaLedger(newest.view());
     awaitsJump = RevisionJump.isAwaited(newest.view());
 
     for (PublicationListener listener : listeners.publications()) {

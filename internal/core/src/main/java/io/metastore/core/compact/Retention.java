@@ -24,11 +24,11 @@ import io.metastore.core.mvcc.Revision;
  * <p>The rule depends on nothing else, so all members retain the same versions. Source: etcd {@code
  * server/storage/mvcc/key_index.go} (behaviour 36 of the contract).
  */
-final class Retention {
+public final class Retention {
   private Retention() {}
 
   /** Returns true if a version is kept whatever other versions its key has. */
-  static boolean isAlwaysRetained(Revision version, long mark) {
+  public static boolean isAlwaysRetained(Revision version, long mark) {
     return version.main() >= mark;
   }
 
@@ -37,7 +37,7 @@ final class Retention {
    *
    * @param next main revision of the key's next version; {@link Long#MAX_VALUE} if there is none
    */
-  static boolean isRetained(Revision version, boolean tombstone, long next, long mark) {
+  public static boolean isRetained(Revision version, boolean tombstone, long next, long mark) {
     return isAlwaysRetained(version, mark) || (next > mark && !tombstone);
   }
 }

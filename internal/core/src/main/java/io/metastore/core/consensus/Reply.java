@@ -20,6 +20,13 @@ public sealed interface Reply {
    * Refusal of a proposal, which changed nothing. {@link ErrorCode#REPLY_TOO_LARGE} is the
    * exception: the proposal was executed, and its response, for which no caller had left a
    * collector, is missing.
+   *
+   * @param message the text of the code, which may go on with details
    */
-  record Refused(ErrorCode code) implements Reply {}
+  record Refused(ErrorCode code, String message) implements Reply {
+    /** Creates a refusal without details. */
+    public Refused(ErrorCode code) {
+      this(code, code.text());
+    }
+  }
 }

@@ -365,7 +365,7 @@ public final class LeaseExpirer {
     revokesPending.decrementAndGet();
     switch (reply) {
       case Reply.Done done -> metrics.leaseExpired();
-      case Reply.Refused(ErrorCode code) when code == ErrorCode.LEASE_NOT_FOUND -> {}
+      case Reply.Refused refused when refused.code() == ErrorCode.LEASE_NOT_FOUND -> {}
       case null, default ->
           // The queue is full, there is no leader, or the outcome is unknown. The review keeps
           // a second revoke from a later lease with this id.

@@ -51,6 +51,7 @@ public final class MirrorCommands {
                 "a log entry has a command on a mirror that this release does not know");
       }
       MirrorTable.put(writer, state.build());
+      writer.quotas().forgetUse();
     }
     return MirrorTable.status(writer);
   }

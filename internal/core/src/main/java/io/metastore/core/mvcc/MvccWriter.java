@@ -43,6 +43,7 @@ public final class MvccWriter implements ReadState {
   private long changesBytes;
   private boolean replyExpected = true;
   private final ReplyRoom replyRoom;
+  private KeyQuotas quotas = KeyQuotas.NONE;
   private long revision;
   private long compactedRevision;
   private long keys;
@@ -276,6 +277,16 @@ public final class MvccWriter implements ReadState {
     return leases;
   }
 
+  /** Sets the quotas that count all further changes of keys. */
+  public void countInto(KeyQuotas counting) {
+    quotas = counting;
+  }
+
+  /** Returns the quotas as the running command sees them. */
+  public KeyQuotas quotas() {
+    return quotas;
+  }
+
   /** Counts a range that the running command reads. */
   public void countRange() {
     operations++;
@@ -332,6 +343,7 @@ public final class MvccWriter implements ReadState {
     }
     view.put(Keyspace.CURRENT, key, record.encoded());
     cache.put(key, record);
+    quotas.count(key, previous, record);
     leases.move(key, previous == null ? 0 : previous.lease(), record.lease());
     view.addLogEntry(LogEntry.put(record.modRevision(), key, replaced));
     addChange(Change.put(key, record, separate, previous));
@@ -348,6 +360,7 @@ public final class MvccWriter implements ReadState {
     KeyRecord replaced = records.moveToVersions(key, previous);
     view.delete(Keyspace.CURRENT, key);
     cache.remove(key);
+    quotas.count(key, previous, null);
     leases.move(key, previous.lease(), 0);
     view.put(Keyspace.VERSIONS, VersionKey.encode(key, modRevision), KeyRecord.tombstone());
     view.addLogEntry(LogEntry.delete(modRevision, key, replaced));

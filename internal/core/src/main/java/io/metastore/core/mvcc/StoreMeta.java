@@ -22,6 +22,11 @@ public final class StoreMeta {
   /** Key that exists while the store waits for a {@link RevisionJump}. */
   static final byte[] JUMP_KEY = "jump".getBytes(StandardCharsets.US_ASCII);
 
+  /** Key for the table of the quotas by prefix. */
+  public static final byte[] QUOTAS_KEY = "quotas".getBytes(StandardCharsets.US_ASCII);
+
+  private static final byte[] QUOTA_USE_PREFIX = "quota-use".getBytes(StandardCharsets.US_ASCII);
+
   private static final byte[] ORIGIN_PREFIX = "origin".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] WHEN_PREFIX = "when".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] WHO_PREFIX = "who".getBytes(StandardCharsets.US_ASCII);
@@ -77,6 +82,11 @@ public final class StoreMeta {
   /** Returns the key for the name of a user in those pages. */
   public static byte[] whoKey(long user) {
     return numbered(WHO_PREFIX, user);
+  }
+
+  /** Returns the key for an update of the quotas' use. */
+  public static byte[] quotaUpdateKey(long update) {
+    return numbered(QUOTA_USE_PREFIX, update);
   }
 
   private static byte[] numbered(byte[] prefix, long number) {

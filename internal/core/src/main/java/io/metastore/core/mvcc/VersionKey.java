@@ -81,7 +81,7 @@ public record VersionKey(byte[] userKey, Revision revision) {
   }
 
   /** Returns the range of all versions of the user keys in a range. */
-  static KeyRange of(KeyRange userKeys) {
+  public static KeyRange of(KeyRange userKeys) {
     return new KeyRange(prefix(userKeys.from()), userKeys.to().map(VersionKey::prefix));
   }
 

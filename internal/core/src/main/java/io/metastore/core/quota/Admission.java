@@ -50,6 +50,13 @@ public final class Admission {
     }
   }
 
+  /** Returns true if no restriction forbids a change of the contents that needs no space. */
+  public static boolean allowsContents(StoreState state) {
+    return !state.isMirror()
+        && !state.isSealed()
+        && !Alarms.isRaised(state.alarms(), AlarmType.CORRUPT);
+  }
+
   /**
    * Checks a read.
    *

@@ -3,6 +3,7 @@ package io.metastore.core.txn;
 import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.mvcc.ReadState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,6 +33,15 @@ record TxnPath(TxnRequest request, boolean succeeded, List<Optional<TxnPath>> ne
   /** Returns the operations of the branch that the transaction takes. */
   List<RequestOp> operations() {
     return branch(request, succeeded);
+  }
+
+  /** Returns the operations that run, with those of nested transactions in their place. */
+  List<RequestOp> flattened() {
+    List<RequestOp> flat = new ArrayList<>();
+    for (int i = 0; i < nested.size(); i++) {
+      flat.addAll(nested.get(i).map(TxnPath::flattened).orElse(List.of(operations().get(i))));
+    }
+    return flat;
   }
 
   private static List<RequestOp> branch(TxnRequest request, boolean succeeded) {

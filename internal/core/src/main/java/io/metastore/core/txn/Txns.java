@@ -67,6 +67,9 @@ public final class Txns {
       MvccWriter writer, TxnRequest request, RangeCollector ranges) {
     TxnPath path = TxnPath.decide(writer, request);
     check(writer, path, new ArrayList<>());
+    if (!writer.quotas().isEmpty()) {
+      writer.quotas().check(writer, path.flattened());
+    }
     TxnResponse.Builder response = run(path, (op, to) -> write(writer, op, to, ranges));
     return response.setHeader(header(writer.revisionToRead()));
   }

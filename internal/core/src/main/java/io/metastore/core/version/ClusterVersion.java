@@ -53,7 +53,7 @@ public enum ClusterVersion {
 
   /**
    * Large values are packed. Members prove a key of their cluster to each other. Revisions may have
-   * gaps. A stop may seal the cluster.
+   * gaps. Prefixes may have quotas. A stop may seal the cluster.
    */
   V8(
       8,
@@ -76,6 +76,21 @@ public enum ClusterVersion {
           "metastorepb.KeyHolder.member",
           "metastorepb.KeyHolder.fingerprint",
           "metastorepb.KeyHolder.guards_clients",
+          "metastorepb.Proposal.quota",
+          "metastorepb.QuotaCommand.set",
+          "metastorepb.QuotaCommand.remove",
+          "metastorepb.QuotaCommand.correct",
+          "metastorepb.QuotaSetRequest.prefix",
+          "metastorepb.QuotaSetRequest.bytes_max",
+          "metastorepb.QuotaSetRequest.keys_max",
+          "metastorepb.QuotaRemoveRequest.prefix",
+          "metastorepb.QuotaCorrections.corrections",
+          "metastorepb.QuotaCorrection.serial",
+          "metastorepb.QuotaCorrection.mark",
+          "metastorepb.QuotaCorrection.difference",
+          "metastorepb.QuotaCounters.keys",
+          "metastorepb.QuotaCounters.live_bytes",
+          "metastorepb.QuotaCounters.history_bytes",
           "metastorepb.MemberCommand.seal",
           "metastorepb.SealChange.expected",
           "metastorepb.SealChange.next",

@@ -115,7 +115,8 @@ final class LeaseRig implements AutoCloseable {
                         () -> Long.MAX_VALUE),
                     new Quota(Quota.UNLIMITED, () -> 0, System::nanoTime),
                     new MemoryGuard(Long.MAX_VALUE, null, stateMachine::acquire, () -> 0),
-                    Engines.snapshots(stateMachine::acquire)),
+                    Engines.snapshots(stateMachine::acquire),
+                    wait -> CompletableFuture.completedFuture(true)),
                 new ReplicatedStore.Settings(TTL_MIN, 1 << 20, 128, "3.6.0", REPLY_BYTES_MAX, 0)),
             new LargeReplies(
                 Runnable::run, Runnable::run, LargeReplies.Limits.of(MemoryBudget.ofHeap())),

@@ -107,7 +107,8 @@ final class LockRig implements AutoCloseable {
                         machine::acquire, () -> 0, anyState -> true, () -> Long.MAX_VALUE),
                     new Quota(Quota.UNLIMITED, () -> 0, () -> 0),
                     new MemoryGuard(Long.MAX_VALUE, null, machine::acquire, () -> 0),
-                    Engines.snapshots(machine::acquire)),
+                    Engines.snapshots(machine::acquire),
+                    wait -> CompletableFuture.completedFuture(true)),
                 new ReplicatedStore.Settings(
                     2, 1 << 20, 128, "3.6.0", MemoryBudget.ofHeap().bytes(MemoryShare.REPLY), 0)),
             new LargeReplies(

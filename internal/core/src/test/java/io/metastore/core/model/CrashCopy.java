@@ -16,13 +16,13 @@ import java.util.stream.Stream;
  * Copy of a running engine's directory: the state that a crash would leave. The engine may change
  * files in the background, so a copy is repeated until nothing has changed while it was made.
  */
-final class CrashCopy {
+public final class CrashCopy {
   private static final long DEADLINE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   private CrashCopy() {}
 
   /** Copies a directory to a new one. */
-  static void of(Path from, Path to) {
+  public static void of(Path from, Path to) {
     long start = System.nanoTime();
     try {
       while (!isWhole(from, to)) {

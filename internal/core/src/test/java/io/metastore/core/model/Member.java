@@ -41,6 +41,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Member of a cluster on a real engine, without consensus. It can crash and restart. */
 final class Member implements AutoCloseable {
@@ -126,7 +127,8 @@ final class Member implements AutoCloseable {
                           stateMachine::acquire, () -> 0, anyState -> true, () -> Long.MAX_VALUE),
                       new Quota(Quota.UNLIMITED, () -> 0, () -> 0),
                       new MemoryGuard(Long.MAX_VALUE, null, stateMachine::acquire, () -> 0),
-                      Engines.snapshots(published::acquire)),
+                      Engines.snapshots(published::acquire),
+                      wait -> CompletableFuture.completedFuture(true)),
                   new ReplicatedStore.Settings(
                       LIMITS.leaseTtlMin(),
                       RESPONSE_BYTES_MAX,

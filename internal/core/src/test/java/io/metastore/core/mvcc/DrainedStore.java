@@ -135,7 +135,7 @@ public final class DrainedStore implements AutoCloseable {
   }
 
   static Optional<ErrorCode> refusal(Reply reply) {
-    return reply instanceof Reply.Refused(ErrorCode code) ? Optional.of(code) : Optional.empty();
+    return reply instanceof Reply.Refused refused ? Optional.of(refused.code()) : Optional.empty();
   }
 
   public RangeResponse range(RangeRequest.Builder request) {

@@ -29,6 +29,7 @@ import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.mvcc.StoredDescent;
 import io.metastore.core.mvcc.VersionKey;
 import io.metastore.core.origin.OriginReader;
+import io.metastore.core.prefixquota.QuotaRows;
 import io.metastore.core.quota.Alarms;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -70,6 +71,9 @@ public final class StoreSource implements BackupSource {
             .addAllAlarms(Alarms.list(view.view(), AlarmType.NONE))
             .addAllMembers(MemberTable.list(view.view()))
             .addAllRemovedMembers(MemberTable.removed(view.view()));
+    if (QuotaRows.exist(view.view())) {
+      fields.setQuotas(QuotaRows.records(view.view()));
+    }
     header = (descent.getSerializedSize() == 0 ? fields : fields.setDescent(descent)).build();
   }
 

@@ -21,6 +21,7 @@ import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.mvcc.StoredDescent;
 import io.metastore.core.origin.OriginWriter;
+import io.metastore.core.prefixquota.QuotaRows;
 import io.metastore.core.quota.Alarms;
 import io.metastore.core.version.ClusterVersion;
 
@@ -68,6 +69,9 @@ public final class StoreWriter implements BackupSink, AutoCloseable {
     int sealed = header.hasSeal() ? StoredSeal.put(view, header.getSeal()) : 0;
     alarms = Alarms.raise(view, header.getAlarmsList()) | sealed;
     writeCluster(view, header);
+    if (header.hasQuotas()) {
+      QuotaRows.write(view, header.getQuotas(), 0);
+    }
     if (header.getPurgedRevision() != StoreState.NEVER_COMPACTED) {
       view.put(
           Keyspace.META,

@@ -217,7 +217,9 @@ test('the end of the history is explained', async (t) => {
   await call(second, 'POST', '/v3/kv/compaction', { data: { revision } });
   const page = await open(t, `${first}/ui/#/keys?key=past/a&view=history`);
   await see(page, `Compaction has ended the history at revision ${revision}`);
+  await see(page, 'metastore restore --from');
   await visit(page, 'keys?prefix=past/&at=2');
+  await see(page.locator('.pane'), 'metastore restore --from');
   await see(page.locator('.pane'), `The oldest one left is ${revision}`);
   await audit(page, 'error');
 });

@@ -4,11 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.Keys;
+import io.metastore.api.Metastore;
+import io.metastore.api.Range;
+import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import io.metastore.tools.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -77,6 +83,61 @@ final class BackupGuideIT {
       assertEquals("kept", shell(0, get).strip());
       shell(ExitCodes.DENIED, "metastore get key --user=root:lost");
       shell(ExitCodes.DENIED, "metastore get key --endpoints=" + server.endpoint());
+    }
+  }
+
+  @Test
+  void someKeysComeBackAndLaterWritesStay() throws Exception {
+    List<String> steps = blocks("Bring back some keys");
+    assertEquals(2, steps.size());
+    Path archive = Files.createDirectory(temp.resolve("shop"));
+    try (ServerProcess server =
+        ServerProcess.restart(temp, port, "--archive-dir=" + archive, "--archive-interval=1s")) {
+      server.awaitLine("snapshot archived");
+      shell(0, "metastore put /config/db good; metastore snapshot save backup.snapshot");
+      String then = Instant.now().toString();
+      shell(0, "metastore del /config/db; metastore put /other later; metastore compact 4 --yes");
+      Await.until(
+          "the archive has the mistake",
+          () ->
+              Command.inThisJvm("snapshot", "verify", archive).output().contains("to revision 4"));
+      for (String step : steps) {
+        shell(0, step.replace("s3://backups/shop", archive.toString()).replace("14:04", then));
+        String check = "metastore get /config/db; metastore get /other; metastore del /config/db";
+        assertTrue(shell(0, check).startsWith("goodlater"));
+      }
+    }
+  }
+
+  @Test
+  void aPrefixMayBeLargerThanTheHeapAndASignalRemovesItsCopy() throws Exception {
+    Path scratch = Files.createDirectory(temp.resolve("scratch"));
+    try (ServerProcess server = ServerProcess.restart(temp, port);
+        Metastore store = Metastore.remote("http://127.0.0.1:" + server.clientPort()).connect()) {
+      Metastore patient = store.withTimeout(Duration.ofMinutes(3));
+      for (int i = 0; i < 150; i++) {
+        patient.put("/large/" + i, String.valueOf(i % 10).repeat(1 << 20));
+      }
+      shell(0, "metastore snapshot save backup.snapshot; metastore del -p /large/ --yes");
+      // The command waits for the second half of its input, with its copy begun.
+      shell(
+          128 + 15,
+          """
+          mkfifo fifo
+          TMPDIR=scratch metastore restore -p /large/ --yes --from fifo &
+          exec 3> fifo
+          head -c $(($(wc -c < backup.snapshot) / 2)) backup.snapshot >&3
+          until ls scratch/*/loaded/checkpoint; do kill -0 $!; sleep 0.1; done
+          kill $!
+          wait $!
+          """);
+      shell(
+          0,
+          "TMPDIR=scratch METASTORE_JAVA_CLIENT_OPTS='-Xmx96m -Xmn16m'"
+              + " metastore restore -p /large/ --yes --from backup.snapshot");
+      assertEquals(150, patient.range(Range.of(Keys.prefix("/large/")).countOnly()).count());
+      assertEquals("9".repeat(1 << 20), patient.get("/large/99").orElseThrow().valueText());
+      Files.delete(scratch);
     }
   }
 

@@ -95,6 +95,30 @@ final class BucketIT {
   }
 
   @Test
+  void oneKeyComesBackFromTheArchiveAndFromASnapshot() throws Exception {
+    ServerProcess server =
+        launch("first", "--snapshot-dir=" + s3.address("files"), "--snapshot-schedule=2s");
+    server.awaitLine("snapshot archived");
+    long good = put(server, "good");
+    awaitLog(server, "snapshot saved.* revision=" + good);
+    awaitArchived(List.of(server));
+    // Later snapshots have that revision in their history.
+    for (URI from : List.of(archive, s3.address(s3.list("files").getLast()))) {
+      put(server, "bad");
+      String[] words =
+          Command.metastore(
+              "restore",
+              "key",
+              "--rev=" + good,
+              "--from=" + from,
+              "--endpoints=" + server.endpoint());
+      Command restore = Command.run(temp, variables, words);
+      assertEquals(0, restore.exitCode(), restore::toString);
+      assertEquals("good", value(server));
+    }
+  }
+
+  @Test
   void aWrongKeyIsReportedAndStopsNoWrite() throws Exception {
     foundWithoutBackups("first");
     variables.put("AWS_SECRET_ACCESS_KEY", S3Server.SECRET + "-mistyped");

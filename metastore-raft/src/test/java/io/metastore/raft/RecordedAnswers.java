@@ -34,6 +34,7 @@ import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
 import io.metastore.core.watch.WatchReceiver;
 import io.metastore.core.watch.WatchStream;
+import io.metastore.protocol.typed.FromMessages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,6 +105,13 @@ record RecordedAnswers(Path folder) {
   /** Returns the number of keys at a revision. */
   long keys(long revision) throws IOException {
     return RangeResponse.parseFrom(bytes("range-" + revision)).getCount();
+  }
+
+  /** Returns all keys at a revision. */
+  List<io.metastore.api.KeyValue> entries(long revision) throws IOException {
+    return RangeResponse.parseFrom(bytes("range-" + revision)).getKvsList().stream()
+        .map(FromMessages::entry)
+        .toList();
   }
 
   private void assertRevisions(Node node) throws Exception {

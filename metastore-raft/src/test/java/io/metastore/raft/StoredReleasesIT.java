@@ -3,6 +3,7 @@ package io.metastore.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.Range;
 import io.metastore.backup.archive.ArchiveSeries;
@@ -10,8 +11,12 @@ import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.etcd.EtcdFile;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.location.Location;
+import io.metastore.backup.snapshot.SnapshotFile;
+import io.metastore.raft.backup.BackupKeys;
+import io.metastore.raft.backup.LoadedStore;
 import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.directory.MemberFolder;
+import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.RaftLogOptions;
@@ -19,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -106,6 +112,30 @@ final class StoredReleasesIT {
         if (!source.equals("etcd")) {
           answers.assertOrigin(node);
         }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"memory", "wal-dir"})
+  void backupsAndArchivesGiveTheirKeys(String kind) throws Exception {
+    Fixture fixture = Fixture.ofRelease(release, "rocksdb");
+    RecordedAnswers answers = answers(fixture, kind);
+    Path backups = fixture.unpackFromRoot(kind + "/backups", temp.resolve("backups"));
+    EngineOptions engine = new EngineOptions(Nodes.provider("rocksdb"), Map.of());
+    for (String source : List.of("metastore.snapshot", "etcd.snapshot", "archive")) {
+      Path path = backups.resolve(source);
+      try (BackupKeys keys = new BackupKeys(temp, engine, LoadedStore::findEngine)) {
+        if (Files.isDirectory(path)) {
+          keys.load(
+              ArchiveSeries.in(Location.of(path)).getLast(),
+              RestorePoint.atRevision(answers.revision()));
+        } else {
+          try (SnapshotFile file = SnapshotFile.open(path, true)) {
+            keys.load(file.contents(), RestorePoint.atRevision(answers.revision() - 1));
+          }
+        }
+        assertEquals(answers.entries(keys.revision()), keys.stream(Keys.all()).toList(), source);
       }
     }
   }

@@ -140,7 +140,7 @@ public final class CommandLineInterface {
     other.put("help", () -> new HelpCommand());
     Map<String, Map<String, Supplier<Object>>> all = new LinkedHashMap<>();
     all.put("Servers", servers);
-    all.put("Keys", ClientCommands.forKeys(streams));
+    all.put("Keys", ClientCommands.forKeys(streams, new RestoreSource(streams)));
     all.put("Clusters", cluster);
     all.put("Other", other);
     return all;
@@ -296,7 +296,11 @@ public final class CommandLineInterface {
 
   /** Returns the exit code of a server that cannot start. */
   static int exitCode(StartException refusal) {
-    return switch (refusal.kind()) {
+    return exitCode(refusal.kind());
+  }
+
+  static int exitCode(StartException.Kind kind) {
+    return switch (kind) {
       case SETTING -> ExitCodes.USAGE;
       case DATA -> ExitCodes.DATA;
       case DISK -> ExitCodes.DISK;

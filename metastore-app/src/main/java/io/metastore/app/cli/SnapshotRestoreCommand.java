@@ -188,7 +188,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
       } else {
         try (SnapshotFile snapshot =
             pipe.isPresent()
-                ? pipe.get().read(!skipHashCheck, scratch(restore.dataDirectory(), pipe.get()))
+                ? pipe.get().read(!skipHashCheck, scratch(restore.dataDirectory()))
                 : SnapshotFile.open(file, !skipHashCheck)) {
           print(restore, restore.run(snapshot.contents(), bump));
         }
@@ -243,12 +243,12 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
   /**
    * Returns a folder for a copy of the stream, if possible on the disk that gets the data anyway.
    */
-  private static Path scratch(Path dataDirectory, PipePath pipe) {
+  private Path scratch(Path dataDirectory) {
     Path folder = dataDirectory.toAbsolutePath();
     while (folder != null && !Files.isDirectory(folder)) {
       folder = folder.getParent();
     }
-    return folder != null && Files.isWritable(folder) ? folder : pipe.scratch();
+    return folder != null && Files.isWritable(folder) ? folder : streams.scratch();
   }
 
   private AuditLine auditLine(AuditLine.Outcome outcome, Object file) {

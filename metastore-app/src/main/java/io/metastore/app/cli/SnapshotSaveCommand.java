@@ -181,8 +181,8 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     try (PipeOutput stream = pipe.write()) {
       String source =
           dataDirectory.isEmpty()
-              ? relay(stream, pipe.scratch())
-              : copyStopped(stream, pipe.scratch());
+              ? relay(stream, streams.scratch())
+              : copyStopped(stream, streams.scratch());
       stream.complete();
       Map<String, Object> figures = new LinkedHashMap<>();
       figures.put("format", format.name().toLowerCase(Locale.ROOT));

@@ -60,7 +60,7 @@ final class SnapshotStatusCommand implements Callable<Integer> {
     // A file without a hash may be etcd's database, but a stream without one counts as cut.
     try (SnapshotFile snapshot =
         pipe.isPresent()
-            ? pipe.get().read(true, pipe.get().scratch())
+            ? pipe.get().read(true, streams.scratch())
             : SnapshotFile.open(Path.of(file), false)) {
       SnapshotStatus status = LoadedStore.status(snapshot, StorageEngines::ofDistribution);
       if (json) {

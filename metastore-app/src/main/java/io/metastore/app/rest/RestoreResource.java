@@ -8,6 +8,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.app.http.HttpReply;
 import io.metastore.protocol.history.BatchedWrites.Written;
+import io.metastore.protocol.history.PastKeys;
 import io.metastore.protocol.history.Restoration;
 import io.metastore.protocol.history.RestoreSample;
 import io.metastore.tools.terminal.OutputRow;
@@ -28,10 +29,12 @@ final class RestoreResource {
     long base = parameters.number("base");
     boolean keepNew = parameters.flag("keep_new");
     boolean leased = parameters.flag("leased");
-    return store ->
-        base > 0
-            ? new Restoration(keys, revision, base, keepNew, leased)
-            : Restoration.of(store.typed(), keys, revision).with(keepNew, leased);
+    return store -> {
+      PastKeys past = PastKeys.inHistory(store.typed(), revision);
+      return base > 0
+          ? new Restoration(keys, past, base, keepNew, leased)
+          : Restoration.of(store.typed(), keys, past).with(keepNew, leased);
+    };
   }
 
   /** Answers GET. */
@@ -45,7 +48,12 @@ final class RestoreResource {
 
   private static HttpReply preview(CallerStore store, Restoration plan, int limit) {
     RestoreSample<OutputRow> shown = new RestoreSample<>(limit, step -> row(store, step));
-    Restoration.Preview preview = plan.preview(store.typed(), shown::add);
+    Restoration.Preview preview;
+    try {
+      preview = plan.preview(store.typed(), shown::add);
+    } catch (MetastoreException e) {
+      throw ProblemException.of(e, remedy(e));
+    }
     return ResponseJson.object(
         new OutputRow()
             .with("base", plan.base())
@@ -83,7 +91,7 @@ final class RestoreResource {
     } catch (MetastoreException e) {
       boolean undoable = e.code() != ErrorCode.COMPACTED || plan.isUndoable(store);
       throw ProblemException.of(
-          e, state(plan, done.get(), e instanceof UnknownOutcomeException, undoable));
+          e, state(plan, done.get(), e instanceof UnknownOutcomeException, undoable) + remedy(e));
     }
     if (!written.conflicts().isEmpty()) {
       ByteString key = ByteString.copyFrom(written.conflicts().getFirst().asByteBuffer());
@@ -96,6 +104,10 @@ final class RestoreResource {
             .with("restored", written.written())
             .with("transactions", written.transactions())
             .with("revision", written.revision()));
+  }
+
+  private static String remedy(MetastoreException e) {
+    return e.code() == ErrorCode.COMPACTED ? "; " + PastKeys.FROM_BACKUP : "";
   }
 
   /** Says what a restore that has stopped has written, and how to undo that. */

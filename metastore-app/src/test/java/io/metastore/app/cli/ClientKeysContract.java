@@ -15,6 +15,7 @@ import io.metastore.app.cli.ClientCall.Ended;
 import io.metastore.protocol.history.BatchedWrites;
 import io.metastore.protocol.history.BatchedWrites.Write;
 import io.metastore.protocol.history.KeyTree;
+import io.metastore.protocol.history.PastKeys;
 import io.metastore.protocol.history.Restoration;
 import io.metastore.testkit.Await;
 import io.metastore.tools.ExitCodes;
@@ -192,8 +193,9 @@ abstract class ClientKeysContract {
 
     Ended ended = run("history /h");
     assertEquals("%d\tdelete\t\t\t\n%d\tput\t1\t\tc\n".formatted(at + 4, at + 3), ended.ok());
-    assertEquals("Compaction has ended the history at revision " + (at + 3) + ".\n", ended.err());
-    run("restore /h --rev " + at).failed(ExitCodes.NOT_FOUND, "compacted");
+    ended.failed(0, "ended the history at revision " + (at + 3) + "; `metastore restore --from`");
+    run("restore /h --rev " + at).failed(ExitCodes.NOT_FOUND, ": add --from");
+    run("get /h --rev " + at).failed(ExitCodes.NOT_FOUND, "`metastore restore --from`");
     run("watch /h --rev " + at).failed(ExitCodes.NOT_FOUND, "are compacted");
     run("compact " + (at + 4)).failed(ExitCodes.USAGE, "add --yes");
   }
@@ -261,7 +263,7 @@ abstract class ClientKeysContract {
   void aPlanCanBeAppliedTwice() {
     long good = put("/twice", "a");
     put("/twice", "b");
-    Restoration plan = Restoration.of(store, Keys.one("/twice"), good);
+    Restoration plan = Restoration.of(store, Keys.one("/twice"), PastKeys.inHistory(store, good));
 
     assertEquals(1, plan.apply(store, done -> {}).transactions());
     assertEquals(new BatchedWrites.Written(1, 0, 0, List.of()), plan.apply(store, done -> {}));

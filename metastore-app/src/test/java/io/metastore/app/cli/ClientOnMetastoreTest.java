@@ -169,7 +169,8 @@ final class ClientOnMetastoreTest extends ClientClusterContract {
   @Test
   void theStartScriptAndTheHelpKnowEveryCommand() throws IOException {
     StandardStreams streams = StandardStreams.detached(System.out, System.err, Map.of());
-    Set<String> names = new HashSet<>(ClientCommands.forKeys(streams).keySet());
+    Set<String> names =
+        new HashSet<>(ClientCommands.forKeys(streams, new RestoreSource(streams)).keySet());
     names.addAll(ClientCommands.forCluster(streams).keySet());
     names.addAll(List.of("context", "completion"));
     String script = Files.readString(Path.of("../bin/metastore"));

@@ -20,6 +20,7 @@ import io.metastore.core.message.AuthUserAddRequest;
 import io.metastore.core.message.AuthUserGrantRoleRequest;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.tls.KeyFiles;
+import io.metastore.protocol.history.PastKeys;
 import io.metastore.protocol.history.Restoration;
 import io.metastore.support.Installed;
 import io.metastore.testkit.Await;
@@ -247,7 +248,8 @@ final class AuditLogTest {
     server.sendText("POST", "/restore/a/?prefix&revision=2", "");
     try (Metastore client =
         Metastore.remote(server.url()).withRequestTimeout(Duration.ofMinutes(2)).connect()) {
-      Restoration.of(client, Keys.prefix("a/"), 1).apply(client, done -> {});
+      Restoration.of(client, Keys.prefix("a/"), PastKeys.inHistory(client, 1))
+          .apply(client, done -> {});
       client.put("after", "");
     }
     // Any client can send the header of a restore.

@@ -216,6 +216,12 @@ final class BrowsingTest {
           "200 {'restored':2,'transactions':1,'revision':156}",
           text(server.send("POST", "/restore/a/?prefix&revision=3&base=155")));
       assertEquals("200 value", server.send("GET", "/kv/a/2").text());
+
+      server.sendText("POST", "/v3/kv/compaction", "{\"revision\":156}");
+      for (String method : List.of("GET", "POST")) {
+        String refusal = text(server.send(method, "/restore/a/?prefix&revision=3"));
+        assertTrue(refusal.matches("(?s)410 .*metastore restore --from.*"), refusal);
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.api.storage.StorageException;
+import io.metastore.backup.BackupException;
 import io.metastore.backup.BackupSource;
 import io.metastore.backup.DiskRoom;
 import io.metastore.backup.checkpoint.CheckpointFolder;
@@ -83,15 +84,12 @@ public final class LoadedStore implements Closeable {
   /** Replaces the contents by those of a snapshot, and returns the engine. */
   StorageEngine load(BackupFile snapshot) throws IOException, StartException {
     StoreWriter.requireSupported(snapshot.header());
-    closeEngine();
-    FileTrees.deleteContents(ClosedFolders.create(folder));
-    checkpointOf = snapshot.header().getEngine();
-    EngineOptions options =
-        isCheckpoint() && !hasWantedFiles() ? other() : Objects.requireNonNull(wanted);
-    if (!isCheckpoint()) {
-      engine = options.open(ClosedFolders.create(store()));
-      return ArchivedStore.fill(engine, snapshot);
+    if (!snapshot.isCheckpoint()) {
+      return ArchivedStore.fill(openEmpty(), snapshot);
     }
+    clear();
+    checkpointOf = snapshot.header().getEngine();
+    EngineOptions options = hasWantedFiles() ? Objects.requireNonNull(wanted) : other();
     CheckpointFolder checkpoint = new CheckpointFolder(folder.resolve("checkpoint"));
     snapshot.unpack(checkpoint);
     try {
@@ -102,6 +100,27 @@ public final class LoadedStore implements Closeable {
     FileTrees.delete(checkpoint.path());
     engine = options.open(store());
     return engine;
+  }
+
+  /** Removes the contents, and returns the wanted engine. */
+  StorageEngine openEmpty() throws IOException, StartException {
+    clear();
+    engine = Objects.requireNonNull(wanted).open(ClosedFolders.create(store()));
+    return engine;
+  }
+
+  private void clear() throws IOException {
+    closeEngine();
+    FileTrees.deleteContents(ClosedFolders.create(folder));
+    checkpointOf = "";
+  }
+
+  /** Refuses a store that a migration had not filled yet. */
+  static void requireWhole(PublishedView view) throws BackupException {
+    if (view.state().isPartial()) {
+      throw new BackupException(
+          "the backup has only a part of the data of a migration; use a later one");
+    }
   }
 
   private EngineOptions other() throws StartException {

@@ -136,10 +136,7 @@ public record MemberRestore(
         directory -> {
           try (LoadedStore loaded = new LoadedStore(directory.temporary(), installed, engine)) {
             try (PublishedView view = StoreMeta.publish(loaded.load(file))) {
-              if (view.state().isPartial()) {
-                throw new BackupException(
-                    "the backup has only a part of the data of a migration; use a later one");
-              }
+              LoadedStore.requireWhole(view);
               if (!loaded.canBecome(file.header())) {
                 return ofCheckpoint(
                     header, copy(directory, new StoreSource(view, 0), header, rule).state());

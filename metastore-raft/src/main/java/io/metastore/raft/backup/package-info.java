@@ -4,6 +4,7 @@
  * <pre>
  *   StoppedMember   data directory ──▶ backup
  *   MemberRestore   backup ──▶ store of any engine, founding log, identity ──▶ Node.start
+ *   BackupKeys      backup ──▶ temporary store ──▶ keys for a restore into a running cluster
  * </pre>
  *
  * <p>All members of a restored cluster are made from the same backup, each by itself. Belongs to

@@ -143,7 +143,8 @@ public record SeriesSummary(
     return descent().getAncestorsList().stream().findFirst();
   }
 
-  boolean descendsFrom(SeriesSummary other) {
+  /** Returns true if the data came from the history of another series. */
+  public boolean descendsFrom(SeriesSummary other) {
     return descent().getAncestorsList().stream().anyMatch(other::isOf);
   }
 

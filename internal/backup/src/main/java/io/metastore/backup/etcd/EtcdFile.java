@@ -90,7 +90,8 @@ public final class EtcdFile implements BackupSource, Closeable {
               + " is truncated, or is a copy of etcd's member/snap/db: it ends without a hash"
               + " at byte "
               + hash.fileBytes()
-              + ". Restore such a copy with --skip-hash-check. It is safer to restore etcd's"
+              + ". `metastore snapshot restore` takes such a copy with --skip-hash-check."
+              + " It is safer to restore etcd's"
               + " whole data directory");
     }
     EtcdFile file = new EtcdFile(database, path);

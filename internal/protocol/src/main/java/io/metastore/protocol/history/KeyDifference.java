@@ -48,11 +48,12 @@ public record KeyDifference(Bytes key, Optional<KeyValue> before, Optional<KeyVa
    * @param to the second revision; 0 for the current one
    */
   public static Stream<KeyDifference> between(Metastore store, Keys keys, long from, long to) {
-    return StreamSupport.stream(
-        new Merge(
-            store.stream(Range.of(keys).at(from)).iterator(),
-            store.stream(Range.of(keys).at(to)).iterator()),
-        false);
+    return between(store.stream(Range.of(keys).at(from)), store.stream(Range.of(keys).at(to)));
+  }
+
+  /** Returns the differences between two sequences in key order. Only keys and values count. */
+  static Stream<KeyDifference> between(Stream<KeyValue> from, Stream<KeyValue> to) {
+    return StreamSupport.stream(new Merge(from.iterator(), to.iterator()), false);
   }
 
   /** Merge of two scans in key order. */

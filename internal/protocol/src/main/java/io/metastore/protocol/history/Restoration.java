@@ -18,8 +18,8 @@ import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
- * Plan to give keys the values that they had at an earlier revision. It writes new revisions, so a
- * restore can be undone by another one. Immutable.
+ * Plan to give keys the values that they had at an earlier revision, in the store's history or in a
+ * backup. It writes new revisions, so a restore can be undone by another one. Immutable.
  *
  * <p>The components determine every write, so a preview and the restore may happen in different
  * processes. A key is written only if it is still as at {@code base}. Keys that need no write at
@@ -29,19 +29,18 @@ import java.util.stream.Stream;
  * at {@code base}, is skipped: it stands for a running program, such as the holder of a lock.
  *
  * @param keys one key or a range
- * @param revision the revision to go back to
+ * @param past the keys to go back to
  * @param base the revision that the preview shows as the present
- * @param keepsNewKeys true to keep the keys that did not exist at {@code revision}
+ * @param keepsNewKeys true to keep the keys that did not exist in {@code past}
  * @param includesLeased true to restore keys with leases too. A key that exists keeps its present
  *     lease, and a key that is created again has none
  */
 public record Restoration(
-    Keys keys, long revision, long base, boolean keepsNewKeys, boolean includesLeased) {
-  /** Checks that both revisions are positive. */
+    Keys keys, PastKeys past, long base, boolean keepsNewKeys, boolean includesLeased) {
+  /** Checks that the base is positive. */
   public Restoration {
-    if (revision < 1 || base < 1) {
-      throw new IllegalArgumentException(
-          "revisions begin at 1: revision " + revision + ", base " + base);
+    if (base < 1) {
+      throw new IllegalArgumentException("revisions begin at 1: base " + base);
     }
   }
 
@@ -93,14 +92,14 @@ public record Restoration(
   }
 
   /** Returns a plan with the defaults, whose base is the store's current revision. */
-  public static Restoration of(Metastore store, Keys keys, long revision) {
+  public static Restoration of(Metastore store, Keys keys, PastKeys past) {
     long now = store.range(Range.of(keys).keysOnly().limit(1)).revision();
-    return new Restoration(keys, revision, now, false, false);
+    return new Restoration(keys, past, now, false, false);
   }
 
   /** Returns the same plan with other choices. */
   public Restoration with(boolean keepNewKeys, boolean includeLeased) {
-    return new Restoration(keys, revision, base, keepNewKeys, includeLeased);
+    return new Restoration(keys, past, base, keepNewKeys, includeLeased);
   }
 
   /**
@@ -146,7 +145,7 @@ public record Restoration(
    * @param progress gets the number of keys that are restored, after each transaction
    */
   public Written apply(Metastore store, LongConsumer progress) {
-    return RestoreHeader.during(revision, () -> writeAll(store, progress));
+    return RestoreHeader.during(past.revision(), () -> writeAll(store, progress));
   }
 
   private Written writeAll(Metastore store, LongConsumer progress) {
@@ -171,7 +170,7 @@ public record Restoration(
   }
 
   private Stream<KeyStep> steps(Metastore store) {
-    return KeyDifference.between(store, keys, base, revision)
+    return KeyDifference.between(store.stream(Range.of(keys).at(base)), past.reader().apply(keys))
         .map(difference -> new KeyStep(effect(difference), difference));
   }
 

@@ -7,7 +7,8 @@
  *   <li>{@link io.metastore.protocol.history.PrefixChanges}: the revisions that changed a prefix
  *   <li>{@link io.metastore.protocol.history.KeyDifference}: the keys that differ between two
  *       revisions
- *   <li>{@link io.metastore.protocol.history.Restoration}: a preview and a restore
+ *   <li>{@link io.metastore.protocol.history.Restoration}: a preview and a restore, from the {@link
+ *       io.metastore.protocol.history.PastKeys} of the history or of a backup
  *   <li>{@link io.metastore.protocol.history.KeyTree}: the children of a prefix
  * </ul>
  *

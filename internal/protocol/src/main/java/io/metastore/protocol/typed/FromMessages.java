@@ -24,14 +24,15 @@ import java.util.List;
 import java.util.Optional;
 
 /** Converter from etcd's messages to the results of the typed API. */
-final class FromMessages {
+public final class FromMessages {
   private FromMessages() {}
 
   private static Bytes bytes(ByteString bytes) {
     return Bytes.copyOf(bytes.asReadOnlyByteBuffer());
   }
 
-  static KeyValue entry(io.metastore.core.message.KeyValue kv) {
+  /** Returns the entry of a record. */
+  public static KeyValue entry(io.metastore.core.message.KeyValue kv) {
     return new KeyValue(
         bytes(kv.getKey()),
         bytes(kv.getValue()),

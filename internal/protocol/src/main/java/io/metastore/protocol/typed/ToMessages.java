@@ -24,7 +24,7 @@ import io.metastore.core.message.WatchCreateRequest.FilterType;
 import io.metastore.core.message.WatchRequest;
 
 /** Converter from the typed API's operations to etcd's messages. */
-final class ToMessages {
+public final class ToMessages {
   /**
    * A single zero byte. As a start it is the smallest key; as an end it stands for no upper bound.
    */
@@ -55,7 +55,8 @@ final class ToMessages {
     return ByteString.copyFrom(bytes.asByteBuffer());
   }
 
-  static RangeRequest range(Range range) {
+  /** Returns the request for a range. */
+  public static RangeRequest range(Range range) {
     Interval keys = Interval.of(range.keys());
     return RangeRequest.newBuilder()
         .setKey(keys.key())

@@ -2,6 +2,7 @@ package io.metastore.tools.command;
 
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnknownOutcomeException;
+import io.metastore.api.storage.StorageException;
 import io.metastore.protocol.history.BatchedWrites.Written;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.command.StopSignals.StopSignal;
@@ -52,7 +53,7 @@ final class BulkWrite implements AutoCloseable {
             SafeText.key(written.conflicts().getFirst()) + " has changed since the preview");
       }
       return written;
-    } catch (MetastoreException | CommandFailure | IOException e) {
+    } catch (MetastoreException | CommandFailure | IOException | StorageException e) {
       Optional<StopSignal> signal = signals.poll();
       CommandFailure cause =
           signal

@@ -12,7 +12,8 @@ public final class ClientCommands {
   private ClientCommands() {}
 
   /** Returns the commands for keys by their names, in the order of the help page. */
-  public static Map<String, Supplier<Object>> forKeys(StandardStreams streams) {
+  public static Map<String, Supplier<Object>> forKeys(
+      StandardStreams streams, BackupReader backups) {
     Map<String, Supplier<Object>> all = new LinkedHashMap<>();
     all.put("get", () -> line(new KeyGetCommand(), streams));
     all.put("put", () -> line(new KeyPutCommand(), streams));
@@ -22,7 +23,7 @@ public final class ClientCommands {
     all.put("watch", () -> line(new KeyWatchCommand(), streams));
     all.put("history", () -> line(new HistoryCommand(), streams));
     all.put("diff", () -> line(new DiffCommand(), streams));
-    all.put("restore", () -> line(new RestoreCommand(), streams));
+    all.put("restore", () -> line(new RestoreCommand(backups), streams));
     all.put("export", () -> line(new ExportCommand(), streams));
     all.put("import", () -> line(new ImportCommand(), streams));
     all.put("lease", () -> line(new LeaseCommand(), streams));

@@ -8,6 +8,7 @@ import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.client.CommandClient;
 import io.metastore.protocol.Diagnosis;
 import io.metastore.protocol.Obstacle;
+import io.metastore.protocol.history.PastKeys;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.CommandFailure;
 import java.net.URI;
@@ -73,7 +74,7 @@ final class ClusterFailures {
 
   private static String remedy(ErrorCode code) {
     return switch (code) {
-      case COMPACTED -> "`metastore history KEY` shows what is left";
+      case COMPACTED -> "`metastore history KEY` shows what is left, and " + PastKeys.FROM_BACKUP;
       case FUTURE_REV -> "`metastore status` shows the current revision";
       case USER_EMPTY -> "authentication is on; log in with --user or a context";
       case PERMISSION_DENIED -> "use another --user, or see `metastore role grant`";

@@ -7,6 +7,7 @@ import io.metastore.api.RevisionOrigin;
 import io.metastore.protocol.history.KeyHistory;
 import io.metastore.protocol.history.LocalZone;
 import io.metastore.protocol.history.OriginFilter;
+import io.metastore.protocol.history.PastKeys;
 import io.metastore.protocol.history.PrefixChanges;
 import io.metastore.protocol.history.TypedTime;
 import io.metastore.tools.ExitCodes;
@@ -112,7 +113,13 @@ final class HistoryCommand extends ConnectedCommand {
                   + from
                   + ".");
     } else if (page.oldestRevision() > 1) {
-      out().note("Compaction has ended the history at revision " + page.oldestRevision() + ".");
+      out()
+          .note(
+              "Compaction has ended the history at revision "
+                  + page.oldestRevision()
+                  + "; "
+                  + PastKeys.FROM_BACKUP
+                  + ".");
     }
     if (left == limit) {
       throw new CommandFailure(

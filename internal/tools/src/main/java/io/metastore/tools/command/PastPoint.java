@@ -2,6 +2,7 @@ package io.metastore.tools.command;
 
 import io.metastore.api.Metastore;
 import io.metastore.api.error.RefusedException;
+import io.metastore.backup.archive.RestorePoint;
 import io.metastore.protocol.history.TypedTime;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.CommandOutput;
@@ -19,11 +20,7 @@ final class PastPoint {
   /** Returns the revision of an argument. For a time, a note says which one it is. */
   static long revision(Metastore store, CommandOutput out, String flag, String text, long minimum) {
     if (isRevision(text)) {
-      try {
-        return Notation.atLeast(minimum, flag, Long.parseLong(text.strip()));
-      } catch (NumberFormatException e) {
-        throw CommandFailure.usage(flag + "=" + text + ": is too large for a revision");
-      }
+      return number(flag, text, minimum);
     }
     TypedTime time = time(text);
     try {
@@ -35,6 +32,25 @@ final class PastPoint {
         out.note("The time is " + time.describe() + ".");
       }
       throw e;
+    }
+  }
+
+  /** Returns the point of an argument in a backup. A note says how a time is understood. */
+  static RestorePoint inBackup(CommandOutput out, String flag, String text) {
+    if (isRevision(text)) {
+      // The highest number would stand for the end of the backup.
+      return RestorePoint.atRevision(Math.min(number(flag, text, 1), Long.MAX_VALUE - 1));
+    }
+    TypedTime time = time(text);
+    out.note("The time is " + time.describe() + ".");
+    return RestorePoint.atTime(time.instant());
+  }
+
+  private static long number(String flag, String text, long minimum) {
+    try {
+      return Notation.atLeast(minimum, flag, Long.parseLong(text.strip()));
+    } catch (NumberFormatException e) {
+      throw CommandFailure.usage(flag + "=" + text + ": is too large for a revision");
     }
   }
 

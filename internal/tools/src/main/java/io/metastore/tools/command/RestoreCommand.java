@@ -1,13 +1,21 @@
 package io.metastore.tools.command;
 
 import io.metastore.api.Metastore;
+import io.metastore.api.Range;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.RefusedException;
+import io.metastore.api.storage.StorageException;
+import io.metastore.backup.archive.RestorePoint;
 import io.metastore.protocol.history.BatchedWrites.Written;
+import io.metastore.protocol.history.PastKeys;
 import io.metastore.protocol.history.Restoration;
 import io.metastore.protocol.history.Restoration.KeyStep;
 import io.metastore.protocol.history.Restoration.Preview;
 import io.metastore.protocol.history.RestoreSample;
+import io.metastore.tools.ExitCodes;
+import io.metastore.tools.command.BackupReader.OpenBackup;
+import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.CommandOutput;
 import io.metastore.tools.terminal.OutputRow;
 import io.metastore.tools.terminal.OutputTable;
@@ -17,6 +25,7 @@ import io.metastore.tools.terminal.TextStyle;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,19 +34,28 @@ import picocli.CommandLine.Option;
 @Command(
     name = "restore",
     description = {
-      "Give a key or a prefix the values of an earlier revision.",
+      "Give a key or a prefix the values of an earlier revision, or of a backup.",
       "Deleted keys come back, and newer keys are deleted. A key that changes meanwhile is not"
-          + " overwritten. For backups see `metastore snapshot restore`."
+          + " overwritten. To make a whole cluster from a backup, see `metastore snapshot restore`."
     })
 final class RestoreCommand extends ConnectedCommand {
+  private final BackupReader backups;
+
   @Mixin private KeySelection selection = new KeySelection();
 
   @Option(
       names = {"--rev", "--at"},
-      required = true,
       paramLabel = PastPoint.LABEL,
       description = "The revision to go back to, or a time such as '10m ago'.")
-  private String point = "";
+  private @Nullable String point;
+
+  @Option(
+      names = "--from",
+      paramLabel = "<backup>",
+      description =
+          "Take the keys from an archive or a snapshot, also of etcd: a path, s3://bucket/prefix,"
+              + " or - for standard input. A snapshot needs no --rev.")
+  private @Nullable String from;
 
   @Option(names = "--keep-new", description = "Keep the keys that were created since.")
   private boolean keepNew;
@@ -48,13 +66,61 @@ final class RestoreCommand extends ConnectedCommand {
   @Mixin private ConsentFlags consent = new ConsentFlags();
   @Mixin private AllFlag all = new AllFlag();
 
+  RestoreCommand(BackupReader backups) {
+    this.backups = backups;
+  }
+
   @Override
   int run(Metastore store) throws IOException {
     if (!consent.isDryRun()) {
       var unused = all.check(selection.keys());
     }
+    if (from != null) {
+      return restoreFrom(store, from);
+    }
+    if (point == null) {
+      throw CommandFailure.usage("say what to go back to, with --rev, --at or --from");
+    }
     long revision = PastPoint.revision(store, out(), "--rev", point, 1);
-    Restoration plan = Restoration.of(store, selection.keys(), revision).with(keepNew, leased);
+    return restore(store, PastKeys.inHistory(store, revision), "");
+  }
+
+  private int restoreFrom(Metastore store, String address) throws IOException {
+    RestorePoint wanted =
+        point == null ? RestorePoint.NEWEST : PastPoint.inBackup(out(), "--rev", point);
+    // A wrong endpoint or user shows before the backup is loaded, which may take long.
+    store.range(Range.of(selection.keys()).keysOnly().limit(1));
+    long cluster = clusterId(store);
+    try (OpenBackup backup = backups.open(address, wanted, cluster, out()::note)) {
+      boolean isForeign = cluster != 0 && backup.clusterId() != 0 && backup.clusterId() != cluster;
+      if (isForeign) {
+        out()
+            .note(
+                "The backup has another cluster id, so its revisions may stand for other writes.");
+      }
+      return restore(
+          store, backup.keys(), (isForeign ? " of another cluster in " : " of ") + backup.name());
+    } catch (StorageException e) {
+      throw new CommandFailure(
+          ExitCodes.DISK, "cannot read the copy of the backup: " + e.getMessage());
+    }
+  }
+
+  /** Returns 0 if the server tells its id only to root, as some releases of etcd do. */
+  private static long clusterId(Metastore store) {
+    try {
+      return store.status().member().clusterId();
+    } catch (RefusedException e) {
+      if (e.code() != ErrorCode.PERMISSION_DENIED) {
+        throw e;
+      }
+      return 0;
+    }
+  }
+
+  /** Shows the preview, and writes. The source follows the revision in messages. */
+  private int restore(Metastore store, PastKeys past, String source) throws IOException {
+    Restoration plan = Restoration.of(store, selection.keys(), past).with(keepNew, leased);
     Preview preview = consent.isDryRun() ? list(store, plan) : sample(store, plan);
     if (preview.skippedLeased() > 0) {
       out()
@@ -71,13 +137,14 @@ final class RestoreCommand extends ConnectedCommand {
     }
     noteTransactions(out(), "restore", preview.transactions());
     String counts =
-        "%s (%d created, %d updated, %d deleted) to revision %d"
+        "%s (%d created, %d updated, %d deleted) to revision %d%s"
             .formatted(
                 Notation.count(preview.writes(), "key"),
                 preview.created(),
                 preview.updated(),
                 preview.deleted(),
-                revision);
+                past.revision(),
+                source);
     if (consent.isDryRun()) {
       out().note("Would restore " + counts + ".");
       return 0;
@@ -170,9 +237,27 @@ final class RestoreCommand extends ConnectedCommand {
     if (cause instanceof MetastoreException e && e.code() == ErrorCode.COMPACTED) {
       return plan.isUndoable(store)
           ? undo(plan)
-          : "Revision " + plan.base() + " is compacted too, so only a backup can undo it.";
+          : "Revision "
+              + plan.base()
+              + " is compacted too, so only a backup can undo it: see --from.";
     }
-    return undo(plan) + " To finish it, run the command again.";
+    // A time such as '10m ago' would be another one by then.
+    boolean isTime = point != null && !PastPoint.isRevision(point);
+    return undo(plan)
+        + " To finish it, run the command again"
+        + (isTime ? ", with --rev " + plan.past().revision() + " in place of the time." : ".");
+  }
+
+  @Override
+  CommandFailure explain(MetastoreException e) {
+    if (e.code() != ErrorCode.COMPACTED) {
+      return super.explain(e);
+    }
+    return new CommandFailure(
+        ExitCodes.NOT_FOUND,
+        from == null
+            ? ClusterFailures.reason(e) + ": add --from with an archive or a snapshot that has it"
+            : "the revision of the preview has been compacted: run the command again");
   }
 
   private String undo(Restoration plan) {
@@ -180,6 +265,7 @@ final class RestoreCommand extends ConnectedCommand {
         + plan.base()
         + (leased ? " --leased" : "")
         + (keepNew ? " without --keep-new" : "")
+        + (from == null ? "" : (keepNew ? " and" : " without") + " --from")
         + " undoes it.";
   }
 }

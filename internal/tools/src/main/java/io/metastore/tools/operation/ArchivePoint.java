@@ -53,15 +53,20 @@ public final class ArchivePoint {
    */
   public static Optional<Location> remote(CommandSpec spec, String text) {
     try {
-      if (!text.contains("://")) {
-        return Optional.empty();
-      }
-      URI url = BackupPlan.parseTarget(text);
-      return Optional.of(
-          url.getRawPath().endsWith(".snapshot") ? Location.ofFile(url) : Location.of(url));
+      return remote(text);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /** Does the same, but throws an {@link IllegalArgumentException}. */
+  public static Optional<Location> remote(String text) {
+    if (!text.contains("://")) {
+      return Optional.empty();
+    }
+    URI url = BackupPlan.parseTarget(text);
+    return Optional.of(
+        url.getRawPath().endsWith(".snapshot") ? Location.ofFile(url) : Location.of(url));
   }
 
   /**
@@ -97,6 +102,12 @@ public final class ArchivePoint {
       spec.commandLine().getErr().println("Chosen series: " + found.get().chosen().text());
       return found.get().chosen().series();
     }
+    throw new ParameterException(
+        spec.commandLine(), archive + " does not have that point: " + coverage(choice));
+  }
+
+  /** Says which points an archive has. */
+  static String coverage(ArchiveChoice choice) {
     StringJoiner known = new StringJoiner("; ");
     known.setEmptyValue("there is no complete snapshot in it");
     for (SeriesSummary one : choice.all().reversed()) {
@@ -105,7 +116,6 @@ public final class ArchivePoint {
       }
       one.coverage().map(Coverage::text).ifPresent(known::add);
     }
-    throw new ParameterException(
-        spec.commandLine(), archive + " does not have that point: " + known);
+    return known.toString();
   }
 }

@@ -117,19 +117,6 @@ public final class PipePath {
   }
 
   /**
-   * Returns the folder for temporary files, which may be as large as the snapshot. {@code /var/tmp}
-   * is preferred to {@code /tmp}, which is often in memory.
-   */
-  public Path scratch() {
-    Path system = Path.of(System.getProperty("java.io.tmpdir"));
-    Path disk = Path.of("/var/tmp");
-    return streams
-        .variable("TMPDIR")
-        .map(Path::of)
-        .orElse(system.equals(Path.of("/tmp")) && Files.isWritable(disk) ? disk : system);
-  }
-
-  /**
    * Begins to read the snapshot.
    *
    * @param scratch folder for a copy of a snapshot in etcd's format

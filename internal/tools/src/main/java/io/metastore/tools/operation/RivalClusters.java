@@ -19,13 +19,35 @@ import java.util.Optional;
 record RivalClusters(
     Location archive, ArchiveChoice choice, List<ArchivedCluster> rivals, RestorePoint point) {
   private static final String UNKNOWN = "unknown";
+  private static final String LACKS_POINT = "none: the archive lacks that point";
 
-  List<String> lines() {
+  private List<String> table() {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("CLUSTER", "ROLE", "BEGAN", "LAST WROTE", "PARENT", "REVISIONS"));
     rivals.forEach(cluster -> rows.add(row(cluster)));
     List<String> lines = new ArrayList<>(OutputTable.aligned(rows));
     lines.add("");
+    return lines;
+  }
+
+  /** Returns the comparison for a restore of keys into the running cluster, which has an id. */
+  List<String> linesForKeys(long clusterId) {
+    List<String> lines = table();
+    lines.add("To take the keys of a cluster, run the command again with its series:");
+    for (ArchivedCluster cluster : rivals) {
+      String flag =
+          cluster
+              .having(point)
+              .map(one -> "--from " + ShellWords.quoted(one.series().folder().address()))
+              .orElse(LACKS_POINT);
+      boolean isOwn = cluster.last().series().clusterId() == clusterId;
+      lines.add("  " + number(cluster) + "  " + flag + (isOwn ? "  # has this cluster's id" : ""));
+    }
+    return lines;
+  }
+
+  List<String> lines() {
+    List<String> lines = table();
     lines.add("To restore a cluster, add the flags of your member to its command:");
     rivals.forEach(cluster -> lines.add("  " + number(cluster) + "  " + restore(cluster)));
     boolean undecided =
@@ -78,7 +100,7 @@ record RivalClusters(
     boolean isNewest = point.equals(RestorePoint.NEWEST);
     Optional<SeriesSummary> series = isNewest ? cluster.restorable() : cluster.having(point);
     if (series.isEmpty()) {
-      return isNewest ? "none: no snapshot can be read" : "none: the archive lacks that point";
+      return isNewest ? "none: no snapshot can be read" : LACKS_POINT;
     }
     String address = ShellWords.quoted(series.get().series().folder().address());
     long revision = series.get().revision();

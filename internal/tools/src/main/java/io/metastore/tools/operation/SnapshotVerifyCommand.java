@@ -60,7 +60,7 @@ public final class SnapshotVerifyCommand implements Callable<Integer> {
       Path file = Path.of(address);
       Optional<PipePath> pipe = PipePath.input(file, streams);
       if (pipe.isPresent()) {
-        return verify(pipe.get().toString(), pipe.get().read(true, pipe.get().scratch()));
+        return verify(pipe.get().toString(), pipe.get().read(true, streams.scratch()));
       }
       if (Files.isRegularFile(file)) {
         return verify(address, SnapshotFile.open(file, true));

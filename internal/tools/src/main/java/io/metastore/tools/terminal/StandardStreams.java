@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -54,6 +56,18 @@ public record StandardStreams(
       throw CommandFailure.usage(name + " has bytes that are not text in the locale: use UTF-8");
     }
     return value.filter(text -> !text.isEmpty());
+  }
+
+  /**
+   * Returns the folder for temporary files, which may be as large as a snapshot. {@code /var/tmp}
+   * is preferred to {@code /tmp}, which is often in memory.
+   */
+  public Path scratch() {
+    Path system = Path.of(System.getProperty("java.io.tmpdir"));
+    Path disk = Path.of("/var/tmp");
+    return variable("TMPDIR")
+        .map(Path::of)
+        .orElse(system.equals(Path.of("/tmp")) && Files.isWritable(disk) ? disk : system);
   }
 
   /** Returns true if a person can answer questions. */

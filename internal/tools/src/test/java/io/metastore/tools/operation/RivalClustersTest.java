@@ -2,8 +2,10 @@ package io.metastore.tools.operation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.Choice;
@@ -22,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -104,6 +107,21 @@ final class RivalClustersTest {
     var early = RestorePoint.atTime(Instant.parse("2026-12-22T17:49:00Z"));
     assertEquals(old, choice.choose(early).orElseThrow().name());
     assertEquals(old, choice.choose(RestorePoint.atRevision(48200)).orElseThrow().name());
+  }
+
+  @Test
+  void keysComeFromAnAncestorOnlyBeforeTheClusterBegan() throws IOException {
+    ArchiveChoice choice = example(FOLDER);
+    SeriesSummary restored = choice.all().getLast();
+    var undo = new UndoSeries(FOLDER, choice, restored.series().clusterId());
+    var early = RestorePoint.atTime(Instant.parse("2026-12-22T17:29:00Z"));
+    assertEquals(choice.all().getFirst(), undo.having(early, note -> {}));
+
+    List<String> notes = new ArrayList<>();
+    var both = RestorePoint.atTime(Instant.parse("2026-12-22T18:00:00Z"));
+    assertThrows(BackupException.class, () -> undo.having(both, notes::add));
+    assertEquals(
+        "  2  --from " + restored.series().folder() + "  # has this cluster's id", notes.getLast());
   }
 
   @Test

@@ -15,7 +15,8 @@ export function HistoryEnd({ page: { next, oldest_revision: oldest }, place }) {
     ${!next && oldest > 1 &&
     html`<div class="padded">
       <${Notice} title="Compaction has ended the history at revision ${oldest}">
-        Values that were replaced or deleted up to then are gone. Only a backup has them.
+        Values that were replaced or deleted up to then are gone. The command <code>metastore restore --from</code> brings
+        them back from an archive or a snapshot.
       <//>
     </div>`}
     ${(next || oldest === 1 || place.upto) &&

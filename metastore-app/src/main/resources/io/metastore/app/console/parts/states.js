@@ -36,6 +36,10 @@ export const Restricted = ({ children }) =>
 export function Failure({ error }) {
   const oldest = useApp().session?.compact_revision;
   if (!error) return null;
+  // The refusal of a restore names the way itself.
+  const backup = error.message.includes('restore --from')
+    ? ''
+    : 'The command metastore restore --from brings back keys from an archive or a snapshot.';
   /** @type {Record<number, string[]>} */
   const known = {
     0: ['No connection', 'Check that it runs, or open the console of another member.'],
@@ -43,8 +47,8 @@ export function Failure({ error }) {
     403: ['Not permitted', 'An administrator can give your user a role with this permission.'],
     409: ['Conflict'],
     410: error.message.includes('compacted')
-      ? ['Compaction or a restore has removed this revision', oldest ? `The oldest one left is ${oldest}.` : '']
-      : ['No revision is known for this time'],
+      ? ['Compaction or a restore has removed this revision', oldest ? `The oldest one left is ${oldest}. ${backup}` : backup]
+      : ['No revision is known for this time', backup],
     412: ['Somebody has changed this key', 'Nothing was written. Look at it again.'],
     414: ['The key is too long for an address', 'Use the command line client for it.'],
     503: ['The member cannot serve this now', 'The Cluster page shows what is wrong.'],

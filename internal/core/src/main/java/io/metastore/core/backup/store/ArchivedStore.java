@@ -338,6 +338,11 @@ public final class ArchivedStore implements AutoCloseable {
     return new StoreSource(view, series.clusterId());
   }
 
+  /** Returns a view of the store, which the caller must close first. */
+  public PublishedView acquire() {
+    return view.hold();
+  }
+
   /** Returns the revision of the store. */
   public long revision() {
     return view.state().revision();

@@ -2,13 +2,9 @@ package io.metastore.raft.autopilot;
 
 import io.metastore.api.AutoCluster;
 import io.metastore.api.backup.BackupPlan;
-import io.metastore.api.error.MetastoreException;
 import io.metastore.api.file.ClosedFolders;
-import io.metastore.core.message.Enrolment;
 import io.metastore.core.message.Epoch;
 import io.metastore.core.message.InstanceState;
-import io.metastore.core.message.PeerRequest;
-import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.RecoveryState;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.autopilot.StartPolicy.Action;
@@ -20,7 +16,6 @@ import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.directory.NodeStorage;
 import io.metastore.raft.directory.SetAside;
 import io.metastore.raft.format.FormatMigration;
-import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.join.MemberIdentity;
 import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.NextStep;
@@ -28,10 +23,8 @@ import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.offline.FoundingLog;
-import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerListener;
-import io.metastore.raft.transport.RequestKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -39,11 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,8 +53,7 @@ public final class Entrance {
   private final @Nullable ArchiveRecovery archive;
   // Random, so that no two clusters or members have one id.
   private final long newId = new SecureRandom().nextLong() | 1;
-  // Addresses of the instances that have answered the last survey, or have asked since.
-  private final Set<String> met = ConcurrentHashMap.newKeySet();
+  private final OtherInstances others;
 
   /**
    * Creates the entrance.
@@ -82,6 +70,7 @@ public final class Entrance {
     this.options = options;
     this.settings = settings;
     this.stranger = stranger;
+    others = new OtherInstances(options, settings, stranger, newId);
     stranger.keys().setToken(settings.token());
   }
 
@@ -129,7 +118,7 @@ public final class Entrance {
     }
     Founding founding = new Founding(self, settings);
     if (Survey.hasData(self)) {
-      Survey found = survey(founding);
+      Survey found = others.survey(founding);
       Epoch last = lastEpoch(own.clusterId(), found);
       if (EpochRules.isReplaced(last, own.clusterId())) {
         founding.supersede();
@@ -175,7 +164,7 @@ public final class Entrance {
     }
     if (step == NextStep.RECOVER) {
       recovery.run(own);
-      if (survey(founding).any(InstanceState::getHasLeader)) {
+      if (others.survey(founding).any(InstanceState::getHasLeader)) {
         // The voters have returned meanwhile.
         recovery.undo();
         return Optional.empty();
@@ -241,14 +230,6 @@ public final class Entrance {
         : self.setCluster(stored.clusterId()).setMember(stored.memberId()).build();
   }
 
-  private Survey survey(Founding founding) throws InterruptedException {
-    List<String> hints = List.copyOf(met);
-    Survey found = Survey.take(settings, stranger, hints, founding.state().build());
-    hints.stream().filter(hint -> !found.answers().containsKey(hint)).forEach(met::remove);
-    met.addAll(found.answers().keySet());
-    return found;
-  }
-
   private static Decision decide(StartPolicy policy) throws StartException {
     Decision next = policy.decide();
     if (next.action() == Action.REFUSE) {
@@ -270,14 +251,9 @@ public final class Entrance {
     boolean restores = archive != null && !DataDirectory.holdsMember(path);
     // The archive comes before the claim. It may take long, and a claim outlives its instance.
     boolean mayClaim = !restores;
-    try (PeerListener port =
-        PeerListener.open(
-            own.name() + "/joining",
-            options.member().peerSockets(),
-            stranger.greeting(new Greeting(0, newId)),
-            (from, kind, body) -> answer(founding, kind, body))) {
+    try (PeerListener port = others.listen(own.name(), founding)) {
       while (true) {
-        Survey found = survey(founding);
+        Survey found = others.survey(founding);
         StartPolicy policy =
             founding.conclude(found, Duration.ofNanos(System.nanoTime() - began), mayClaim);
         Decision next = decide(policy);
@@ -308,7 +284,7 @@ public final class Entrance {
         }
         if (next.action() == Action.JOIN) {
           InstanceState contact = anyOf(policy.contacts());
-          Optional<String> refusal = enrol(contact);
+          Optional<String> refusal = others.enrol(contact);
           if (refusal.isEmpty()) {
             return Optional.of(identityIn(contact.getCluster(), Map.of()));
           }
@@ -343,46 +319,6 @@ public final class Entrance {
   /** Returns a random one, so that no bad member is in the way. */
   private static InstanceState anyOf(List<InstanceState> contacts) {
     return contacts.get(ThreadLocalRandom.current().nextInt(contacts.size()));
-  }
-
-  private CompletableFuture<byte[]> answer(Founding founding, RequestKind kind, byte[] body)
-      throws IOException {
-    if (kind != RequestKind.QUESTION || !PeerRequest.parseFrom(body).hasInstance()) {
-      throw new IOException("it is in no cluster yet");
-    }
-    InstanceState asker = PeerRequest.parseFrom(body).getInstance();
-    Supplier<InstanceState.Builder> state =
-        () -> {
-          met.add(asker.getAddress());
-          return founding.exchange(asker).addAllOthers(met);
-        };
-    return CompletableFuture.completedFuture(
-        Survey.answer(settings, asker, state).build().toByteArray());
-  }
-
-  /** Asks a member to add this instance. Returns why it has not done so; empty if it has. */
-  private Optional<String> enrol(InstanceState member) {
-    Enrolment.Builder node =
-        Enrolment.newBuilder()
-            .setInstance(true)
-            .setName(options.member().name())
-            .setToken(settings.token())
-            .setListener(newId)
-            .addPeerUrls(options.member().advertisePeerUrls().getFirst().toString());
-    String refused = "instance " + member.getName() + " has not added this one: ";
-    try {
-      PeerResponse answer =
-          new ClusterProbe(stranger.greeting(new Greeting(member.getCluster(), newId)))
-              .send(
-                  member.getAddress(),
-                  PeerRequest.newBuilder().setEnrol(node),
-                  ClusterProbe.STEP_MAX.multipliedBy(3));
-      return answer.getMembersCount() > 0
-          ? Optional.empty()
-          : Optional.of(refused + answer.getRefusal() + answer.getObstacle());
-    } catch (IOException | MetastoreException e) {
-      return Optional.of(refused + e.getMessage());
-    }
   }
 
   private DataDirectory.Identity founder() {

@@ -8,6 +8,7 @@
  *   Survey            asks all instances that can be found
  *   Entrance          gets it an identity, as StartPolicy and Founding decide
  *   ListEntrance      does so for a member with a fixed list
+ *   OtherInstances    asks and answers the other instances for the Entrance
  *   Copies            keeps its data when its identity changes
  *   Autopilot         a running instance: reports to the leader, answers surveys, and leaves
  *   Steering          the leader's task: changes the members, as Assessment and MemberPolicy decide

@@ -19,50 +19,63 @@ import java.util.List;
  *
  * <p>An operation may be another transaction. A transaction may not put a key twice, nor put a key
  * that it deletes.
- *
- * @param compares the conditions
- * @param success the operations that run if all conditions hold
- * @param failure the operations that run if a condition does not hold
  */
+// An interface, because Java then refuses a call of the static when on a transaction. With a class,
+// when(a).when(b) would compile, and drop the first condition.
 @CheckReturnValue
-public record Txn(List<Compare> compares, List<Operation> success, List<Operation> failure)
-    implements Operation {
-  /** Copies the lists. */
-  public Txn {
-    compares = List.copyOf(compares);
-    success = List.copyOf(success);
-    failure = List.copyOf(failure);
-  }
-
+public sealed interface Txn extends Operation {
   /**
    * Returns a transaction with these conditions and no operations. Without conditions it always
-   * succeeds. This method is static, so it always begins a new transaction: add further conditions
-   * with {@link #and}.
+   * succeeds. Add further conditions with {@link #and}.
    */
-  public static Txn when(Compare... compares) {
-    return new Txn(List.of(compares), List.of(), List.of());
+  static Txn when(Compare... compares) {
+    return of(List.of(compares), List.of(), List.of());
   }
 
+  /** Returns a transaction with copies of three lists. */
+  static Txn of(List<Compare> compares, List<Operation> success, List<Operation> failure) {
+    return new TxnLists(compares, success, failure);
+  }
+
+  /** Returns the conditions. */
+  List<Compare> compares();
+
+  /** Returns the operations that run if all conditions hold. */
+  List<Operation> success();
+
+  /** Returns the operations that run if a condition does not hold. */
+  List<Operation> failure();
+
   /** Returns the same transaction with more conditions. */
-  public Txn and(Compare... conditions) {
-    return new Txn(joined(compares, conditions), success, failure);
+  default Txn and(Compare... conditions) {
+    return of(joined(compares(), conditions), success(), failure());
   }
 
   /** Returns the same transaction with more operations for the case that all conditions hold. */
-  public Txn then(Operation... operations) {
-    return new Txn(compares, joined(success, operations), failure);
+  default Txn then(Operation... operations) {
+    return of(compares(), joined(success(), operations), failure());
   }
 
   /**
    * Returns the same transaction with more operations for the case that a condition does not hold.
    */
-  public Txn otherwise(Operation... operations) {
-    return new Txn(compares, success, joined(failure, operations));
+  default Txn otherwise(Operation... operations) {
+    return of(compares(), success(), joined(failure(), operations));
   }
 
   private static <T> List<T> joined(List<T> first, T[] more) {
     List<T> all = new ArrayList<>(first);
     Collections.addAll(all, more);
     return all;
+  }
+}
+
+/** The only implementation of a transaction. Two are equal if their lists are. */
+record TxnLists(List<Compare> compares, List<Operation> success, List<Operation> failure)
+    implements Txn {
+  TxnLists {
+    compares = List.copyOf(compares);
+    success = List.copyOf(success);
+    failure = List.copyOf(failure);
   }
 }

@@ -4,11 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.metastore.api.backup.BackupPlan;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.LocalTime;
 import java.util.List;
 import java.util.Map;
+import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A second call of a builder adds to a list or a restriction, and loses nothing of the first. */
 final class RepeatedCallsTest {
@@ -22,8 +28,29 @@ final class RepeatedCallsTest {
     Put put = Put.of("a", "");
     Delete delete = Delete.of("b");
     assertEquals(
-        new Txn(List.of(first, second), List.of(put, delete), List.of(delete, put)),
+        Txn.of(List.of(first, second), List.of(put, delete), List.of(delete, put)),
         Txn.when(first).then(put).otherwise(delete).and(second).then(delete).otherwise(put));
+  }
+
+  /** Java lets a static method of a class be called on an instance, and ignores the instance. */
+  @Test
+  void aSecondWhenCannotDropTheFirst(@TempDir Path folder) throws Exception {
+    assertEquals(0, compile(folder, "Txn.when(a).and(b)"));
+    assertEquals(1, compile(folder, "Txn.when(a).when(b)"));
+    assertEquals(1, compile(folder, "Txn.when(a).then().when(b)"));
+  }
+
+  private static int compile(Path folder, String txn) throws Exception {
+    Path source =
+        Files.writeString(
+            folder.resolve("Use.java"),
+            "import io.metastore.api.*; class Use { Txn of(Compare a, Compare b) { return %s; } }"
+                .formatted(txn));
+    Path api = Path.of(Txn.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    PrintWriter messages = new PrintWriter(new StringWriter());
+    return ToolProvider.findFirst("javac")
+        .orElseThrow()
+        .run(messages, messages, "-proc:none", "-cp", api.toString(), source.toString());
   }
 
   @Test

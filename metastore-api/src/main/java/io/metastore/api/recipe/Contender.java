@@ -175,7 +175,7 @@ final class Contender {
     List<Operation> steps = new ArrayList<>(List.of(reads));
     steps.add(Put.of(key, value).withLease(lease));
     try {
-      return store.txn(new Txn(List.of(Compare.missing(key)), steps, List.of(Range.of(key))));
+      return store.txn(Txn.of(List.of(Compare.missing(key)), steps, List.of(Range.of(key))));
     } catch (UnknownOutcomeException e) {
       unanswered = true;
       throw e;

@@ -65,7 +65,7 @@ record KeyPrefix(Bytes prefix) {
   }
 
   Txn add(Txn txn) {
-    return new Txn(
+    return Txn.of(
         txn.compares().stream().map(this::add).toList(),
         txn.success().stream().map(this::addToOperation).toList(),
         txn.failure().stream().map(this::addToOperation).toList());

@@ -107,7 +107,7 @@ final class QueuedBarrier extends Barrier {
 
   /** Returns a transaction that gives keys a value, unless one of them has changed or is gone. */
   private static Txn mark(List<KeyValue> entries, Bytes value) {
-    return new Txn(
+    return Txn.of(
         entries.stream()
             .map(entry -> Compare.modRevision(Keys.one(entry.key())).equalTo(entry.modRevision()))
             .toList(),

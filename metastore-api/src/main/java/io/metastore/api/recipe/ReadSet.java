@@ -101,7 +101,7 @@ final class ReadSet {
             form -> {
               List<Operation> each =
                   keys.stream().<Operation>map(key -> form.keys(Keys.one(key))).toList();
-              return store.txn(new Txn(List.of(), each, List.of()));
+              return store.txn(Txn.of(List.of(), each, List.of()));
             });
     revision = revision == 0 ? reads.revision() : revision;
     fetched.putAll(KnownKeys.of(revision, keys, reads).entries());

@@ -116,7 +116,7 @@ final class TransactionCommit {
     if (unchanged.size() + run.required().size() <= ReadSet.OPERATIONS_MAX) {
       List<Bytes> again = readsAgain ? run.reads().singleKeys() : List.of();
       List<Operation> reads = again.stream().<Operation>map(Range::of).toList();
-      TxnResult result = sendIfRequired(new Txn(unchanged, writes, reads));
+      TxnResult result = sendIfRequired(Txn.of(unchanged, writes, reads));
       if (result.succeeded()) {
         return new Verdict(true, run.afterCommit(result.revision()));
       }
@@ -124,7 +124,7 @@ final class TransactionCommit {
           false, readsAgain ? KnownKeys.of(result.revision(), again, result) : KnownKeys.NONE);
     }
     try {
-      Txn both = Txn.when().then(refusingUnless(unchanged), new Txn(List.of(), writes, List.of()));
+      Txn both = Txn.when().then(refusingUnless(unchanged), Txn.of(List.of(), writes, List.of()));
       return new Verdict(true, run.afterCommit(sendIfRequired(both).revision()));
     } catch (RefusedException e) {
       if (e.code() == ErrorCode.FUTURE_REV) {
@@ -138,21 +138,21 @@ final class TransactionCommit {
   private static Txn refusingUnless(List<Compare> conditions) {
     if (conditions.size() <= TREE_WIDTH) {
       Range never = Range.of(conditions.getFirst().keys()).countOnly().at(Long.MAX_VALUE);
-      return new Txn(conditions, List.of(), List.of(never));
+      return Txn.of(conditions, List.of(), List.of(never));
     }
     int size = TREE_WIDTH * Math.ceilDiv(conditions.size(), TREE_WIDTH * TREE_WIDTH);
     List<Operation> parts = new ArrayList<>();
     for (int from = 0; from < conditions.size(); from += size) {
       parts.add(refusingUnless(conditions.subList(from, Math.min(from + size, conditions.size()))));
     }
-    return new Txn(List.of(), parts, List.of());
+    return Txn.of(List.of(), parts, List.of());
   }
 
   private TxnResult sendIfRequired(Txn txn) {
     if (run.required().isEmpty()) {
       return store.txn(txn);
     }
-    TxnResult outer = store.txn(new Txn(run.required(), List.of(txn), List.of()));
+    TxnResult outer = store.txn(Txn.of(run.required(), List.of(txn), List.of()));
     if (!outer.succeeded()) {
       throw new RefusedException(
           ErrorCode.CONDITION_FAILED,

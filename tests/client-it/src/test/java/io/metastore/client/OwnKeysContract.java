@@ -227,7 +227,7 @@ abstract class OwnKeysContract extends ReadWriteLockAndBarrierContract {
         FairSemaphore.Permit permit = view.namespace("inner/").semaphore("s", 1).acquire()) {
       conditions = List.of(lock.stillHeld(), leader.stillLeading(), permit.stillHeld());
       for (Metastore any : views) {
-        assertTrue(any.txn(new Txn(conditions, List.of(Range.of("a")), List.of())).succeeded());
+        assertTrue(any.txn(Txn.of(conditions, List.of(Range.of("a")), List.of())).succeeded());
         any.transactWithoutResult(tx -> conditions.forEach(tx::require));
       }
     }

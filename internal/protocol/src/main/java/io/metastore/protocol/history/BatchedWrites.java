@@ -223,7 +223,7 @@ public final class BatchedWrites {
           .ifPresent(
               last -> conditions.add(Compare.modRevision(Keys.one(write.key())).equalTo(last)));
     }
-    return new Txn(conditions, writes.stream().map(Write::operation).toList(), List.of());
+    return Txn.of(conditions, writes.stream().map(Write::operation).toList(), List.of());
   }
 
   /**

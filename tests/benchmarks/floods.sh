@@ -54,6 +54,47 @@ warm_up_floods() { # row...
   done
 }
 
+# Adds two users who may read the listed keys, or finds them there, and turns authentication on.
+share_cluster() {
+  local user
+  for user in root team neighbour; do
+    post auth/user/add "{\"name\":\"$user\",\"password\":\"$user\"}" >/dev/null || continue
+    post auth/role/add "{\"name\":\"$user\"}" >/dev/null
+    # From listed/ to listed0, in Base64.
+    post auth/role/grant "{\"name\":\"$user\",\"perm\":{\"key\":\"bGlzdGVkLw==\",\"range_end\":\"bGlzdGVkMA==\"}}" >/dev/null
+    post auth/user/grant "{\"user\":\"$user\",\"role\":\"$user\"}" >/dev/null
+  done
+  post auth/enable '{}' >/dev/null
+}
+
+unshare_cluster() {
+  local token
+  token=$(post auth/authenticate '{"name":"root","password":"root"}' | sed -n 's/.*"token":"\([^"]*\)".*/\1/p')
+  curl -sf --noproxy '*' --max-time 120 -H "Authorization: $token" -d '{}' "$(endpoints 1)/v3/auth/disable" >/dev/null
+}
+
+# A team on one host and a neighbour on eight hosts list the same keys at the first member. Both keep it busy.
+measure_share() { # server row round
+  local file=$results/$1/$2.$3.json greedy_file=$results/$1/$2.$3.greedy.json greedy reason='' team
+  local load="range --all-keys $listed_keys --clients ${2#*:} --conns 8 --give-up 60s --warmup 1s"
+  say "round $3, $1, $2"
+  fill_for_flood "$1" listflood:1
+  share_cluster || reason='authentication is not on'
+  load+=" --duration $(as_duration "$DURATION")"
+  WORK=$WORK/greedy AT=1 generate "$greedy_file" \
+    "$load --user neighbour:neighbour --source-addresses $(joined 127.0.0.{2..9})" 4>&6 5<&7 &
+  greedy=$!
+  AT=1 generate "$file" "$load --user team:team" || reason=$(generator_failure "$file")
+  wait "$greedy" || reason="the neighbour: $(WORK=$WORK/greedy generator_failure "$greedy_file")"
+  unshare_cluster || reason='authentication stays on'
+  if [ -n "$reason" ]; then
+    failed "$1" "$2" "round $3: $reason"
+  else
+    team=$(value "$file" perSecond)
+    record "$@" percent "$(calculate "100 * $team / ($team + $(value "$greedy_file" perSecond))")"
+  fi
+}
+
 # The quiet client uses the member after that of the greedy one.
 measure_flood() { # server row round
   local file=$results/$1/$2.$3.json greedy_file=$results/$1/$2.$3.greedy.json at greedy reason=''

@@ -90,6 +90,7 @@ row_lines() { # row
     putflood) flood_lines "$1" "${with}beside $n puts of 100 KiB" ;;
     smallflood) flood_lines "$1" "${with}beside $n small gets and puts" ;;
     listflood) flood_lines "$1" "${with}beside $n lists of 20 MB" ;;
+    userflood) lines "a user beside another one on eight hosts, each with $n lists of 20 MB: its share, %" "$1" percent 0 ;;
     start)
       lines "${with}from the start until all members are healthy, s" "$1" seconds 1 costs
       lines "the same: CPU time, s" "$1" cpu-seconds 1

@@ -23,6 +23,8 @@
 #     smallflood:C     the same beside C small gets and puts at a time
 #     listflood:C      the same beside C lists of 20 MB at a time
 #                      With pool- before these three, the greedy client has 100 connections, or C if that is fewer.
+#     userflood:C      the share of a user beside another one on eight hosts, each with C lists of 20 MB at a time.
+#                      It needs curl and the addresses 127.0.0.2 to 127.0.0.9, and has no form with tls-.
 #     start            from the start of a new cluster until all members are healthy
 #     roll:R           R puts per second at random times, while the members restart one after the other
 #     kill, silent     the first put after SIGKILL or SIGSTOP of the leader
@@ -85,7 +87,7 @@ read -rd '' -a servers <<<"${SERVERS//,/ }" || true
 read -rd '' -a rows <<<"${ROWS//,/ }" || true
 read -rd '' -a warmup_loads <<<"${WARMUP_LOADS//,/ }" || true
 load_pattern='(random|mix|cas|put|get|large|blob|bulk|connect):[1-9][0-9]*'
-flood_pattern='(pool-)?(put|small|list)flood:[1-9][0-9]*'
+flood_pattern='((pool-)?(put|small|list)|user)flood:[1-9][0-9]*'
 proxy='' stage=''
 
 check_settings() {
@@ -106,6 +108,7 @@ check_settings() {
   for row in "${rows[@]}"; do
     [[ ${row#tls-} =~ ^((new-|far-)?$load_pattern|$flood_pattern|(kube|roll):[1-9][0-9]*|start|kill|silent|stop|idle)$ ]] ||
       refuse "ROWS has the unknown row '$row': the top of $0 lists the rows"
+    [[ $row != tls-userflood:* ]] || refuse "the row userflood has no form with tls-"
     [[ $MEMBERS -ge 3 || ! $row =~ roll|kill|silent|stop ]] || refuse "the row $row needs at least 3 MEMBERS"
     [[ -n $TABLE_ONLY || $row != *kube:* ]] || command -v "$KUBE_APISERVER" >/dev/null ||
       refuse "the row $row needs $KUBE_APISERVER: set KUBE_APISERVER, or leave the row out of ROWS"
@@ -163,6 +166,7 @@ take_turns() { # round row...
       use "$server"
       case $row in
         *idle) measure_idle "$server" "$row" "$round" ;;
+        userflood:*) measure_share "$server" "$row" "$round" ;;
         *flood:*) measure_flood "$server" "$row" "$round" ;;
         *) measure_load "$server" "$row" "$round" ;;
       esac

@@ -10,6 +10,7 @@ import io.metastore.tools.context.ClusterAccess;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.SafeText;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /**
  * Options for the servers: the connection flags of all commands. Unlike a client, a run may mix
@@ -27,8 +29,16 @@ final class EndpointsOption implements CheckedOptions {
 
   @Mixin private AccessFlags flags = new AccessFlags();
 
+  @Option(
+      names = "--source-addresses",
+      paramLabel = "<address>",
+      split = ",",
+      description =
+          "Addresses of this machine that the connections use in turn, like several hosts.")
+  private List<InetAddress> sources = new ArrayList<>();
+
   private ConnectionPool.Servers servers =
-      new ConnectionPool.Servers(List.of(), Optional.empty(), Optional.empty());
+      new ConnectionPool.Servers(List.of(), Optional.empty(), Optional.empty(), List.of());
 
   List<ServerAddress> list() {
     return servers.endpoints();
@@ -49,7 +59,8 @@ final class EndpointsOption implements CheckedOptions {
           new ConnectionPool.Servers(
               endpoints,
               secure ? Optional.of(tls(access)) : Optional.empty(),
-              access.user(checks.streams()));
+              access.user(checks.streams()),
+              sources);
       flags.requireOneCluster(access, servers.user().orElse(null));
     } catch (CommandFailure | IOException | TlsException e) {
       throw checks.refused(SafeText.of(String.valueOf(e.getMessage())));

@@ -32,9 +32,11 @@ public record Account(CallOrigin origin, String user, String program) {
   private record CallerName(
       String user, @Nullable Object host, String forwardedFor, String program) {}
 
-  /** Shortens the names. */
+  /** What all callers of one user have in common. */
+  private record UserName(String user) {}
+
+  /** Shortens the name of the program. */
   public Account {
-    user = shortened(user);
     int space = program.indexOf(' ');
     program = shortened(space < 0 ? program : program.substring(0, space));
   }
@@ -58,15 +60,23 @@ public record Account(CallOrigin origin, String user, String program) {
         headers.apply(USER_AGENT.name()));
   }
 
-  private static String shortened(String name) {
+  /** Returns this account for the user that a token has proved. */
+  public Account withUser(String proved) {
+    return new Account(origin, proved, program);
+  }
+
+  static String shortened(String name) {
     return name.substring(0, Math.min(name.length(), NAME_CHARS_MAX));
   }
 
-  /** Returns the caller and the connection, for the queues. */
+  /** Returns the user, the caller and the connection, for the queues. */
   public Flow flow() {
     Object host =
         origin.connection() instanceof InetSocketAddress at ? at.getAddress() : origin.connection();
-    return new Flow(new CallerName(user, host, origin.forwardedFor(), program), origin);
+    return new Flow(
+        user.isEmpty() ? null : new UserName(user),
+        new CallerName(user, host, origin.forwardedFor(), program),
+        origin);
   }
 
   /** Returns the address without a port. A forwarded address may be forged, so both are given. */
@@ -93,6 +103,6 @@ public record Account(CallOrigin origin, String user, String program) {
   /** Returns the caller without control characters, such as {@code ann@10.0.0.7:51234}. */
   @Override
   public String toString() {
-    return SafeText.of((user.isEmpty() ? "" : user + "@") + address(true));
+    return SafeText.of((user.isEmpty() ? "" : shortened(user) + "@") + address(true));
   }
 }

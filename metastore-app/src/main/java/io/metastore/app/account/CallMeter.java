@@ -60,9 +60,11 @@ public final class CallMeter implements Ticket {
 
   /** Notes the user that the call's token has proved. */
   public void identified(String user) {
-    Account known = new Account(account.origin(), user, account.program());
-    account = known;
-    flow = known.flow();
+    if (!user.equals(account.user())) {
+      Account known = account.withUser(user);
+      account = known;
+      flow = known.flow();
+    }
   }
 
   /** Notes that the client no longer waits for the answer. */

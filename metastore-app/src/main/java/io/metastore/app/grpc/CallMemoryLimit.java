@@ -50,7 +50,7 @@ final class CallMemoryLimit implements ServerInterceptor {
       return () -> calls.add(-bytes);
     }
     MethodDescriptor<?, ?> method = call.getMethodDescriptor();
-    Flow flow = callers.account(call, headers).flow();
+    Flow flow = callers.account(call.getAttributes(), headers).flow();
     if ((method.getType() != MethodDescriptor.MethodType.UNARY
             && !method.getFullMethodName().equals(RENEWALS))
         || spareCalls.ofConnection(flow) >= SPARE_CALLS_MAX

@@ -3,7 +3,6 @@ package io.metastore.app.grpc;
 import io.grpc.Attributes;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
-import io.grpc.ServerCall;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.account.Account;
@@ -191,9 +190,7 @@ record Callers(
     CompletableFuture<Identity> known =
         credentials.passwords() != null && BasicCredentials.areIn(token)
             ? BasicCredentials.identify(token, credentials.passwords(), meter)
-            : credentials
-                .tokens()
-                .identify(token.startsWith(BEARER) ? token.substring(BEARER.length()) : token);
+            : userOf(token);
     return known.thenApply(
         caller -> {
           meter.identified(caller.user());
@@ -222,9 +219,26 @@ record Callers(
             });
   }
 
-  /** Returns the account of a call's caller, who need not be identified yet. */
-  Account account(ServerCall<?, ?> call, Metadata headers) {
-    return Account.of(call.getAttributes(), headers, token(headers));
+  /**
+   * Returns the account of a call that has just begun. It has the user of a token that this member
+   * can verify at once, because the call takes memory before it is authorised.
+   */
+  Account account(Attributes connection, Metadata headers) {
+    String token = token(headers);
+    Account account = Account.of(connection, headers, token);
+    if (token == null || !authenticationRequired() || BasicCredentials.areIn(token)) {
+      return account;
+    }
+    CompletableFuture<Identity> known = userOf(token);
+    return known.state() == Future.State.SUCCESS
+        ? account.withUser(known.resultNow().user())
+        : account;
+  }
+
+  private CompletableFuture<Identity> userOf(String token) {
+    return credentials
+        .tokens()
+        .identify(token.startsWith(BEARER) ? token.substring(BEARER.length()) : token);
   }
 
   /** Returns the name that a call has sent with a password; null if it has sent none. */

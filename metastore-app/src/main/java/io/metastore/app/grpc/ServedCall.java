@@ -77,7 +77,7 @@ abstract class ServedCall<Q extends MessageLite, R extends MessageLite>
       ServerCall<Q, R> call,
       Metadata headers,
       boolean pauses) {
-    Account account = methods.callers().account(call, headers);
+    Account account = methods.callers().account(call.getAttributes(), headers);
     CallResources all = methods.resources();
     UnreadResponses unread = pauses ? all.responses() : all.replies();
     this.methods = methods;

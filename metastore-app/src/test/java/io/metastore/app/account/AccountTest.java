@@ -30,4 +30,14 @@ final class AccountTest {
     assertEquals("[::1]:7", of("", "::1", 7, "").toString());
     assertEquals("a\\nb@[::1]:7", of("a\nb", "::1", 7, "").toString());
   }
+
+  @Test
+  void theCallersOfAUserShareOnePartAndNoOtherUserDoes() {
+    String name = "a".repeat(100);
+    Object part = of(name, "::1", 7, "shop").flow().userOrCaller();
+    assertEquals(part, of(name, "::2", 8, "report").flow().userOrCaller());
+    assertNotEquals(part, of(name + "b", "::1", 7, "shop").flow().userOrCaller());
+    assertNotEquals(
+        of("", "::1", 7, "").flow().userOrCaller(), of("", "::2", 7, "").flow().userOrCaller());
+  }
 }

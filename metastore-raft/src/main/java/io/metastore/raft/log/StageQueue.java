@@ -148,7 +148,7 @@ public final class StageQueue<T> {
   }
 
   private boolean isLightBesideOthers(Flow flow, long bytes) {
-    Queued own = waiting.queued(flow.caller(), flow.connection());
+    Queued own = waiting.ofConnection(flow);
     return own.count() < waiting.queued().count() && own.cost() + bytes <= LIGHT_BYTES_MAX;
   }
 
@@ -164,9 +164,12 @@ public final class StageQueue<T> {
     if (excess <= 0) {
       return true;
     }
-    long ofCaller = measure.applyAsLong(waiting.queued(flow.caller())) + more;
-    long ofConnection =
-        measure.applyAsLong(waiting.queued(flow.caller(), flow.connection())) + more;
+    long ofCaller =
+        Holdings.counted(
+                measure.applyAsLong(waiting.ofUser(flow)),
+                measure.applyAsLong(waiting.ofCaller(flow)))
+            + more;
+    long ofConnection = measure.applyAsLong(waiting.ofConnection(flow)) + more;
     return (double) excess + Holdings.spared(ofCaller, ofConnection)
         <= Holdings.spared(limit, limit);
   }
@@ -196,7 +199,7 @@ public final class StageQueue<T> {
     while (!waiting.isEmpty() && elements.size() < COUNT_MAX) {
       Element<T> next = Objects.requireNonNull(waiting.peek()).item();
       // Small writes count by connection: short batches of them would lower the rate of a pool.
-      Object sender = next.bytes() > LIGHT_BYTES_MAX ? next.flow().caller() : next.flow();
+      Object sender = next.bytes() > LIGHT_BYTES_MAX ? next.flow().userOrCaller() : next.flow();
       long counted = Math.max(next.bytes(), SHORT_BYTES / SHORT_COUNT);
       long own = shortened ? senders.merge(sender, counted, Long::sum) : 0;
       if (own > Math.max(SHORT_BYTES, next.bytes())

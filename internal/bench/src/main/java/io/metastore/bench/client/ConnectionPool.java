@@ -1,5 +1,6 @@
 package io.metastore.bench.client;
 
+import io.grpc.Attributes;
 import io.grpc.ChannelCredentials;
 import io.grpc.Codec;
 import io.grpc.DecompressorRegistry;
@@ -26,7 +27,9 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /** Connections of a run, distributed over the endpoints in turn, on a few event loops. */
 public final class ConnectionPool implements AutoCloseable {
@@ -62,9 +66,13 @@ public final class ConnectionPool implements AutoCloseable {
    *
    * @param tls certificates; needed if an endpoint is secure
    * @param user logs in once, before the run
+   * @param sources local addresses that the connections use in turn; empty to leave that open
    */
   public record Servers(
-      List<ServerAddress> endpoints, Optional<ClientTls> tls, Optional<ConnectOptions.User> user) {}
+      List<ServerAddress> endpoints,
+      Optional<ClientTls> tls,
+      Optional<ConnectOptions.User> user,
+      List<InetAddress> sources) {}
 
   /**
    * Opens all connections and waits until each is ready.
@@ -133,8 +141,14 @@ public final class ConnectionPool implements AutoCloseable {
     String authority =
         endpoint.secure() ? endpoint.toString().replaceFirst(":\\d+$", "") : endpoint.toString();
     EventLoop loop = loops.next();
+    List<InetAddress> sources = servers.sources();
+    InetSocketAddress source =
+        sources.isEmpty()
+            ? null
+            : new InetSocketAddress(sources.get(connections.size() % sources.size()), 0);
     Connection connection =
-        new Connection(() -> channel(address, authority, credentials, loop), this::headers, loop);
+        new Connection(
+            () -> channel(source, address, authority, credentials, loop), this::headers, loop);
     connections.add(connection);
     CompletableFuture<Void> ready = new CompletableFuture<>();
     connection.connect(ready);
@@ -142,8 +156,20 @@ public final class ConnectionPool implements AutoCloseable {
   }
 
   private ManagedChannel channel(
-      InetSocketAddress address, String authority, ChannelCredentials credentials, EventLoop loop) {
+      @Nullable InetSocketAddress source,
+      InetSocketAddress address,
+      String authority,
+      ChannelCredentials credentials,
+      EventLoop loop) {
     return NettyChannelBuilder.forAddress(address, credentials)
+        .localSocketPicker(
+            new NettyChannelBuilder.LocalSocketPicker() {
+              @Override
+              public @Nullable SocketAddress createSocketAddress(
+                  SocketAddress remote, Attributes attributes) {
+                return source;
+              }
+            })
         .overrideAuthority(authority)
         .channelType(NioSocketChannel.class)
         .eventLoopGroup(loop)

@@ -8,13 +8,15 @@ import java.util.NavigableSet;
 import java.util.SequencedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queue that serves the caller who has had the least work. The connections of a caller share its
- * part in the same way, and the items of one connection keep their order. Not thread-safe.
+ * Queue that serves the user who has had the least work. The callers of a user share its part in
+ * the same way, and so do the connections of a caller. A caller without a user counts like a user.
+ * The items of one connection keep their order. Not thread-safe.
  *
- * <p>This is weighted fair queueing (Demers, Keshav and Shenker, 1989) on two levels. A clock shows
+ * <p>This is weighted fair queueing (Demers, Keshav and Shenker, 1989) on each level. A clock shows
  * the work that each caller would have had with equal shares. A newcomer starts at the clock, so
  * nobody saves up. The item that would end first is next:
  *
@@ -47,7 +49,7 @@ public final class FairQueue<T> {
   /** Number and cost of waiting items. */
   public record Queued(int count, long cost) {}
 
-  /** Node of a tree: the root has callers, a caller has connections, and a connection has items. */
+  /** Node of a tree, whose levels are users, callers and connections. A connection has items. */
   private static final class Party<T> implements Comparable<Party<T>> {
     private final @Nullable Party<T> parent;
     private final Object name;
@@ -77,6 +79,23 @@ public final class FairQueue<T> {
       return items.isEmpty() ? waiting.first().first() : items.getFirst();
     }
 
+    @Nullable Waiter<T> first(Predicate<T> eligible) {
+      if (!items.isEmpty()) {
+        return eligible.test(items.getFirst().item) ? items.getFirst() : null;
+      }
+      for (Party<T> child : waiting) {
+        Waiter<T> found = child.first(eligible);
+        if (found != null) {
+          return found;
+        }
+      }
+      return null;
+    }
+
+    Stream<Waiter<T>> all() {
+      return Stream.concat(items.stream(), waiting.stream().flatMap(Party::all));
+    }
+
     @Override
     public int compareTo(Party<T> other) {
       return end != other.end
@@ -103,14 +122,7 @@ public final class FairQueue<T> {
 
   /** Returns the next item that is the first of its connection and eligible; null if none is. */
   public @Nullable Waiter<T> peek(Predicate<T> eligible) {
-    for (Party<T> caller : root.waiting) {
-      for (Party<T> connection : caller.waiting) {
-        if (eligible.test(connection.first().item)) {
-          return connection.first();
-        }
-      }
-    }
-    return null;
+    return root.first(eligible);
   }
 
   /** Removes an item, and charges its expected cost. Returns false if it does not wait. */
@@ -130,7 +142,8 @@ public final class FairQueue<T> {
   }
 
   private Party<T> connection(Flow flow) {
-    return root.child(flow.caller()).child(flow.connection());
+    Party<T> above = flow.user() == null ? root : root.child(flow.user());
+    return above.child(flow.caller()).child(flow.connection());
   }
 
   /** Changes a party and its parents, and moves each to its new position. */
@@ -165,11 +178,30 @@ public final class FairQueue<T> {
     return root.count == 0;
   }
 
-  /** Returns what waits: in all, of a caller, or of a caller and one of its connections. */
-  public Queued queued(Object... path) {
+  /** Returns what waits in all. */
+  public Queued queued() {
+    return at();
+  }
+
+  /** Returns what waits of a flow's user, or of its caller if it has no user. */
+  public Queued ofUser(Flow flow) {
+    return at(flow.userOrCaller());
+  }
+
+  /** Returns what waits of a flow's caller. */
+  public Queued ofCaller(Flow flow) {
+    return at(flow.user(), flow.caller());
+  }
+
+  /** Returns what waits of a flow. */
+  public Queued ofConnection(Flow flow) {
+    return at(flow.user(), flow.caller(), flow.connection());
+  }
+
+  private Queued at(@Nullable Object... path) {
     Party<T> party = root;
     for (Object name : path) {
-      party = party.children.get(name);
+      party = name == null ? party : party.children.get(name);
       if (party == null) {
         return new Queued(0, 0);
       }
@@ -179,10 +211,6 @@ public final class FairQueue<T> {
 
   /** Returns a copy of all items. */
   public List<T> items() {
-    return root.waiting.stream()
-        .flatMap(caller -> caller.waiting.stream())
-        .flatMap(connection -> connection.items.stream())
-        .map(Waiter::item)
-        .toList();
+    return root.all().map(Waiter::item).toList();
   }
 }

@@ -1,6 +1,5 @@
 package io.metastore.core.fair;
 
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -11,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Holdings {
   private static final double SPARED_DIVISOR = 8;
 
-  // By caller and by flow. Whoever holds nothing has no entry.
+  // By user, by caller and by flow. Whoever holds nothing has no entry.
   private final Map<Object, Long> held = new ConcurrentHashMap<>();
 
   /**
@@ -23,14 +22,23 @@ public final class Holdings {
     return (double) ofCaller / SPARED_DIVISOR + (double) ofConnection / SPARED_DIVISOR;
   }
 
+  /**
+   * Returns what counts as a caller's holding: the mean of its own and that of its user. So a user
+   * leaves room on any number of hosts, and a greedy caller leaves room to the others of its user.
+   */
+  public static long counted(long ofUser, long ofCaller) {
+    return (ofUser + ofCaller) / 2;
+  }
+
   /** Returns the room that a further request of a flow must leave free. */
   public long spared(Flow flow) {
     return (long) Math.ceil(spared(ofCaller(flow), ofConnection(flow)));
   }
 
-  /** Returns what a caller holds on all its connections. */
+  /** Returns what is {@linkplain #counted counted} for a caller on all its connections. */
   public long ofCaller(Flow flow) {
-    return held.getOrDefault(flow.caller(), 0L);
+    long own = held.getOrDefault(flow.caller(), 0L);
+    return flow.user() == null ? own : counted(held.getOrDefault(flow.user(), 0L), own);
   }
 
   /** Returns what a caller holds on one connection. */
@@ -41,9 +49,15 @@ public final class Holdings {
   /** Counts an amount that a flow takes, or gives back if it is negative. */
   public void add(Flow flow, long amount) {
     if (amount != 0) {
-      for (Object holder : List.of(flow.caller(), flow)) {
-        held.merge(holder, amount, (before, more) -> before + more == 0 ? null : before + more);
+      count(flow, amount);
+      count(flow.caller(), amount);
+      if (flow.user() != null) {
+        count(flow.user(), amount);
       }
     }
+  }
+
+  private void count(Object holder, long amount) {
+    held.merge(holder, amount, (before, more) -> before + more == 0 ? null : before + more);
   }
 }

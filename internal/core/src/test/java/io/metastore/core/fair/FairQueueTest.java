@@ -3,7 +3,10 @@ package io.metastore.core.fair;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -38,6 +41,45 @@ final class FairQueueTest {
     }
     add("single", 0, 1000);
     assertEquals(100, served("single", 0, 200));
+  }
+
+  /** Keeps the queue busy with equal items of some flows, and returns the flows that are served. */
+  private List<Flow> serveBusy(List<Flow> flows, int items) {
+    flows.forEach(flow -> IntStream.range(0, 4).forEach(i -> queue.add(flow, flow, 10)));
+    return Stream.generate(this::next)
+        .limit(items)
+        .map(flow -> queue.add(flow, flow, 10).item())
+        .toList();
+  }
+
+  private static List<Flow> teamAndNeighbourOnEightHosts() {
+    return Stream.concat(
+            Stream.of(new Flow("team", "team@1", 0)),
+            IntStream.rangeClosed(2, 9)
+                .mapToObj(host -> new Flow("neighbour", "neighbour@" + host, 0)))
+        .toList();
+  }
+
+  @Test
+  void aUserOnEightHostsLeavesHalfToAUserOnOneHost() {
+    List<Flow> flows = teamAndNeighbourOnEightHosts();
+    List<Flow> served = serveBusy(flows, 1600);
+    assertEquals(800, Collections.frequency(served, flows.getFirst()), 1);
+    for (Flow host : flows.subList(1, flows.size())) {
+      assertEquals(100, Collections.frequency(served, host), 1);
+    }
+  }
+
+  @Test
+  void aSearchAndACopyReachTheItemsOfUsersAndOfOtherCallers() {
+    Flow named = new Flow("ann", "ann@1", 0);
+    Flow plain = new Flow("host", 0);
+    queue.add(named, named, 10);
+    queue.add(plain, plain, 5);
+    assertEquals(List.of(plain, named), queue.items());
+    assertEquals(named, Objects.requireNonNull(queue.peek(named::equals)).item());
+    assertEquals(new FairQueue.Queued(1, 10), queue.ofUser(new Flow("ann", "ann@2", 0)));
+    assertEquals(new FairQueue.Queued(0, 0), queue.ofCaller(new Flow("ann", "ann@2", 0)));
   }
 
   @Test

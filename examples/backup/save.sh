@@ -1,5 +1,6 @@
 #!/bin/sh
 # Saves a snapshot of a member, for example every hour by cron, and keeps the newest ones.
+# With authentication, its user needs only a role with `metastore role allow ROLE snapshot`.
 set -eu
 
 endpoint=${ENDPOINT:-http://127.0.0.1:2379}

@@ -69,7 +69,7 @@ test('a user with a password sees and may change only what the roles permit', as
   await see(page, 'Restored 2 keys');
 
   await visit(page, 'top');
-  await see(page, 'This page needs the role root');
+  await see(page, 'This page needs the operation top');
   await link(page, 'Access').click();
   await see(page, 'Your permissions');
   assert.equal(await button(page, 'New user').count(), 0);
@@ -102,6 +102,7 @@ test('the page Top names callers by their tokens and their certificates', async 
   await repeating(read, async () => {
     await see(callers, 'root@office via 127.0.0.1');
     await see(callers.getByRole('row', { name: 'on n1' }), 'root@127.0.0.1:');
+    await see(page.getByRole('group', { name: 'Users' }), 'root');
   });
 });
 
@@ -120,7 +121,16 @@ test('a client certificate signs an administrator in, who manages users and role
   await fill(button(page, 'New user'), { Name: 'bob' }, 'Add');
   await fill(button(row('bob'), 'Grant…'), {}, 'Grant');
   await see(row('bob'), 'auditor');
+  await button(row('auditor'), 'Allow…').click();
+  await dialog.getByRole('radio', { name: /^top/ }).check();
+  await audit(page, 'allow-operation');
+  await button(dialog, 'Allow').click();
+  await button(row('auditor'), 'Disallow…').waitFor();
   await audit(page, 'access');
+  const monitor = await open(t, `${certified}/ui/#/top`, withCertificate('bob'));
+  await see(monitor, 'All clients in the last');
+  await monitor.close();
+  await fill(button(row('auditor'), 'Disallow…'), {}, 'Disallow');
 
   const bob = await open(t, `${certified}/ui/#/keys?key=vault/key`, withCertificate('bob'));
   await see(bob.locator('pre'), 'first');

@@ -6,7 +6,8 @@ import java.util.List;
 
 /**
  * Users, roles and permissions of a cluster, and the switch for authentication. A user has roles,
- * and a role has permissions. The role {@code root} permits everything.
+ * and a role has permissions for keys and for single operations. The role {@code root} permits
+ * everything.
  *
  * <p>Thread-safe; see {@link Administration}. An empty name is an {@link IllegalArgumentException}.
  * A user or role that is missing, or exists already, is a {@link RefusedException} with a code such
@@ -81,4 +82,28 @@ public interface AccessControl {
 
   /** Takes the permission for exactly these keys from a role. */
   void revokePermission(String role, Keys keys);
+
+  /**
+   * Returns the operations that were allowed to a role, in the order of their constants. The role
+   * {@code root} has none, because it permits everything.
+   */
+  List<ClusterOperation> operationsOf(String role);
+
+  /**
+   * Lets the users of a role run an operation without the role {@code root}. Allowing it twice is
+   * harmless.
+   *
+   * @throws RefusedException with {@link ErrorCode#NOT_CAPABLE} from etcd, and below cluster
+   *     version 8; with {@link ErrorCode#INVALID_AUTH_MGMT} for the role {@code root}
+   */
+  void allowOperation(String role, ClusterOperation operation);
+
+  /**
+   * Takes an operation from a role. A snapshot that is being sent breaks off, unless another role
+   * of its user allows it.
+   *
+   * @throws RefusedException with {@link ErrorCode#PERMISSION_NOT_GRANTED} if the role lacks it,
+   *     and as {@link #allowOperation} does
+   */
+  void disallowOperation(String role, ClusterOperation operation);
 }

@@ -15,8 +15,9 @@ import java.util.function.Consumer;
  * MetaStore's or etcd's.
  *
  * <p>Thread-safe. Methods block, and have the timeout and the errors of their {@link Metastore}.
- * With authentication, a client needs the role {@code root} for changes; a program's calls to its
- * own embedded member need no user. Ids are unsigned 64-bit numbers.
+ * With authentication, a client needs the role {@code root} for changes, and that role or {@link
+ * ClusterOperation#SNAPSHOT} for a snapshot; a program's calls to its own embedded member need no
+ * user. Ids are unsigned 64-bit numbers.
  */
 public interface Administration {
   /** Returns the members, with every change that was acknowledged before the call. */

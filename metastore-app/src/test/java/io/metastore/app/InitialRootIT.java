@@ -126,7 +126,7 @@ final class InitialRootIT {
         metastore get /app/name
         metastore --user app --password-file app-password put /other x || echo "refused: $?"
         """
-            .formatted(blocks.get(0).strip(), endpoint, blocks.get(1))
+            .formatted(blocks.get(0).strip(), endpoint, blocks.get(1) + blocks.get(2))
             .replace("127.0.0.1:2379", endpoint);
     Map<String, String> environment =
         Map.of(

@@ -1,5 +1,6 @@
 package io.metastore.bench;
 
+import io.metastore.api.error.ErrorCode;
 import io.metastore.bench.client.Connection;
 import io.metastore.bench.client.ConnectionPool;
 import io.metastore.bench.client.Requester;
@@ -21,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import picocli.CommandLine;
 
@@ -125,6 +127,16 @@ final class BenchRun {
     return report(new Report(operation, settings, outcome));
   }
 
+  /** Returns the remedy if a report or a failure tells of a missing permission. */
+  static Optional<String> remedy(String text) {
+    return text.contains(ErrorCode.PERMISSION_DENIED.text())
+            || text.contains(ErrorCode.USER_EMPTY.text())
+        ? Optional.of(
+            "log in with a --user who may read and write the keys of this load."
+                + " A user with the role root may run every load")
+        : Optional.empty();
+  }
+
   /** Prints a result and returns the exit code. */
   int report(Printable result) throws IOException {
     Path toStdout = Path.of(RunOptions.JSON_TO_STDOUT);
@@ -133,6 +145,9 @@ final class BenchRun {
     out.flush();
     if (options.json().isPresent() && !onlyJson) {
       Files.writeString(options.json().get(), result.json());
+    }
+    if (!result.isClean()) {
+      remedy(result.text()).ifPresent(this::say);
     }
     return result.isClean() ? 0 : 1;
   }

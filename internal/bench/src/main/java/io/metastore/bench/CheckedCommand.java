@@ -25,6 +25,8 @@ abstract class CheckedCommand extends CommandWithHelp implements Callable<Intege
       return run();
     } catch (IOException e) {
       command().getErr().println("bench: " + e.getMessage());
+      BenchRun.remedy(String.valueOf(e.getMessage()))
+          .ifPresent(remedy -> command().getErr().println("bench: " + remedy));
       return 1;
     }
   }

@@ -45,6 +45,8 @@ record GrpcAdminPort(StorePort store, ConnectionGuard guard, ConnectOptions opti
           auth("RoleGrantPermission", command.getRoleGrantPermission(), timeout);
       case ROLE_REVOKE_PERMISSION ->
           auth("RoleRevokePermission", command.getRoleRevokePermission(), timeout);
+      case ROLE_OPERATION ->
+          store.call(Call.ROLE_SET_OPERATION, command.getRoleOperation(), timeout);
       case ISSUE_TOKEN, CHANGE_NOT_SET ->
           throw new IllegalArgumentException("no call for " + command.getChangeCase());
     };

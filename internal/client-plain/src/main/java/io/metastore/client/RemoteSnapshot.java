@@ -52,7 +52,7 @@ public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
    * timeout at most.
    *
    * @return the reason why the member has not confirmed that; empty if it has
-   * @throws IOException if a file for TLS cannot be used
+   * @throws IOException if a file for TLS cannot be used, or the member refuses the user
    */
   public Optional<String> awaitCurrent() throws IOException {
     try (RemoteMember sender = RemoteMember.open(endpoint(), member)) {
@@ -60,7 +60,28 @@ public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
       requireCurrent(sender, member.requestTimeout());
       return Optional.empty();
     } catch (StatusRuntimeException e) {
+      requirePermitted(e);
       return Optional.of(RemoteMember.reason(e.getStatus()));
+    }
+  }
+
+  /** Throws with a remedy if a member has refused the user. Every member would do so. */
+  void requirePermitted(StatusRuntimeException failure) throws IOException {
+    String remedy =
+        switch (StatusErrors.code(failure.getStatus())) {
+          case USER_EMPTY -> "authentication is on; log in with --user or a context";
+          case AUTH_FAILED -> "check the user and its password";
+          case PERMISSION_DENIED ->
+              "use another user, or ask root for a role that permits this:"
+                  + " `metastore role allow ROLE snapshot`, and `metastore user grant USER ROLE`."
+                  + " etcd needs the role root";
+          default -> "";
+        };
+    if (!remedy.isEmpty()) {
+      throw new IOException(
+          "%s refuses the snapshot (%s): %s"
+              .formatted(endpoint(), RemoteMember.reason(failure.getStatus()), remedy),
+          failure);
     }
   }
 

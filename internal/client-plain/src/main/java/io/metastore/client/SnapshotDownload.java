@@ -47,6 +47,7 @@ final class SnapshotDownload extends InputStream {
         receive();
       }
     } catch (StatusRuntimeException e) {
+      snapshot.requirePermitted(e);
       throw new IOException(
           snapshot.endpoint() + " sent no complete snapshot: " + RemoteMember.reason(e.getStatus()),
           e);

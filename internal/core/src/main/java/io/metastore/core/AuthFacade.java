@@ -2,6 +2,7 @@ package io.metastore.core;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.metastore.api.ClusterOperation;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.apply.PublicationListener;
@@ -13,6 +14,7 @@ import io.metastore.core.auth.Identity;
 import io.metastore.core.auth.Permissions;
 import io.metastore.core.auth.token.TokenTable;
 import io.metastore.core.consensus.Consensus;
+import io.metastore.core.member.StoredVersion;
 import io.metastore.core.message.AuthCommand;
 import io.metastore.core.message.AuthRoleGetRequest;
 import io.metastore.core.message.AuthRoleGetResponse;
@@ -29,6 +31,7 @@ import io.metastore.core.message.Role;
 import io.metastore.core.message.TokenIssue;
 import io.metastore.core.mvcc.Change;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.version.ClusterVersion;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -163,6 +166,25 @@ public final class AuthFacade implements AuthStore, PublicationListener {
   @Override
   public <R extends Message> CompletableFuture<R> change(
       Identity identity, AuthCommand command, Class<R> responseType, Duration timeout) {
+    if (!command.hasRoleOperation()) {
+      return propose(identity, command, responseType, timeout);
+    }
+    // Behind the barrier, because another member may just have raised the cluster version.
+    return permitted(identity, Permissions::requireAdmin)
+        .thenCompose(
+            state -> {
+              boolean known =
+                  ClusterOperation.ofText(command.getRoleOperation().getOperation()).isPresent();
+              if (!known
+                  || views.query(StoredVersion::of).getNumber() < ClusterVersion.V8.number()) {
+                throw MetastoreException.of(ErrorCode.NOT_CAPABLE);
+              }
+              return propose(identity, command, responseType, timeout);
+            });
+  }
+
+  private <R extends Message> CompletableFuture<R> propose(
+      Identity identity, AuthCommand command, Class<R> responseType, Duration timeout) {
     return store
         .as(identity)
         .writes()
@@ -236,7 +258,10 @@ public final class AuthFacade implements AuthStore, PublicationListener {
                   AuthRoleGetResponse.newBuilder().setHeader(header());
               return request.getRole().equals(AuthState.ROOT)
                   ? response.addPerm(EVERYTHING).build()
-                  : response.addAllPerm(role.getKeyPermissionList()).build();
+                  : response
+                      .addAllPerm(role.getKeyPermissionList())
+                      .addAllMetastoreOperations(role.getMetastoreOperationsList())
+                      .build();
             });
   }
 

@@ -53,6 +53,8 @@ import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.RevisionAtRequest;
 import io.metastore.core.message.RevisionAtResponse;
+import io.metastore.core.message.RoleOperationChange;
+import io.metastore.core.message.RoleOperationResponse;
 import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
@@ -169,6 +171,13 @@ public final class Call<Q extends Message, R extends Message> {
   public static final Call<AuthRoleGetRequest, AuthRoleGetResponse> ROLE_GET =
       idempotent("Auth/RoleGet", AuthRoleGetResponse.getDefaultInstance());
 
+  /** Allows an operation to a role, or takes it from the role. */
+  public static final Call<RoleOperationChange, RoleOperationResponse> ROLE_SET_OPERATION =
+      new Call<>(
+          "metastorepb.Roles/RoleSetOperation",
+          RoleOperationResponse.getDefaultInstance(),
+          request -> false);
+
   /** Returns the cluster version, and what each member supports. */
   public static final Call<UpgradeRequest, UpgradeStatus> UPGRADE_STATUS =
       own("Upgrade/Status", UpgradeStatus.getDefaultInstance());
@@ -251,6 +260,6 @@ public final class Call<Q extends Message, R extends Message> {
 
   /** Returns true if the API promises {@code NOT_CAPABLE} from a server that lacks the method. */
   public boolean isOptional() {
-    return this == ORIGINS || this == REVISION_AT;
+    return this == ROLE_SET_OPERATION || this == ORIGINS || this == REVISION_AT;
   }
 }

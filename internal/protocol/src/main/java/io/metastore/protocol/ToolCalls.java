@@ -1,5 +1,6 @@
 package io.metastore.protocol;
 
+import io.metastore.core.message.CallerReport;
 import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.HashKVRequest;
 import io.metastore.core.message.HashKVResponse;
@@ -27,6 +28,10 @@ public final class ToolCalls {
   /** Returns what the members know of themselves. */
   public static final Call<OverviewRequest, ClusterReport> CLUSTER =
       Call.own("Overview/Cluster", ClusterReport.getDefaultInstance());
+
+  /** Returns the caller and its permissions. */
+  public static final Call<OverviewRequest, CallerReport> CALLER =
+      Call.own("Overview/Caller", CallerReport.getDefaultInstance());
 
   private ToolCalls() {}
 }

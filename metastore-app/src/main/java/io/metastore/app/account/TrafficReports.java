@@ -57,6 +57,7 @@ public final class TrafficReports {
         .setTotal(rows.total().setIn(TrafficRow.newBuilder()))
         .addAllCallers(rows.byCaller(ofCallers))
         .addAllHosts(rows.byCaller(ofHosts))
+        .addAllUsers(rows.byUser(costs))
         .addAllPrefixes(rows.byPrefix(costs, /* nested= */ false))
         .addAllWatches(watches(accounts.watching(), costs, rows))
         .build();
@@ -82,7 +83,7 @@ public final class TrafficReports {
   private static TrafficRow caller(Account account) {
     return TrafficRow.newBuilder()
         .setAddress(account.address(true))
-        .setUser(account.user())
+        .setUser(Account.shortened(account.user()))
         .setProgram(account.program())
         .build();
   }
@@ -183,10 +184,16 @@ public final class TrafficReports {
     return sum.setTotal(rows.total().setIn(TrafficRow.newBuilder()))
         .addAllCallers(rows.byCaller(all(cluster, TrafficReport::getCallersList)))
         .addAllHosts(rows.byCaller(all(cluster, TrafficReport::getHostsList)))
+        .addAllUsers(rows.byUser(all(cluster, TrafficReports::ofUsers)))
         .addAllPrefixes(
             rows.byPrefix(all(cluster, TrafficReport::getPrefixesList), /* nested= */ true))
         .addAllWatches(rows.busiest(watches.map(same -> TrafficRows.merged(same).build())))
         .build();
+  }
+
+  /** During an upgrade, a member of the previous release reports its users only by host. */
+  private static List<TrafficRow> ofUsers(TrafficReport member) {
+    return member.getUsersCount() > 0 ? member.getUsersList() : member.getHostsList();
   }
 
   private static List<TrafficRow> all(

@@ -67,6 +67,15 @@ record TrafficRows(CostRates total) {
     return busiest(groups(rows, TrafficRows::caller).map(this::summary));
   }
 
+  /** Returns one row for each of the busiest users, with what that user mostly does. */
+  List<TrafficRow> byUser(List<TrafficRow> rows) {
+    return byCaller(
+        rows.stream()
+            .filter(row -> !row.getUser().isEmpty())
+            .map(row -> row.toBuilder().clearAddress().clearProgram().build())
+            .toList());
+  }
+
   static List<String> caller(TrafficRow row) {
     return List.of(row.getAddress(), row.getUser(), row.getProgram());
   }

@@ -18,7 +18,9 @@ final class RequestFields {
     for (FieldDescriptor field : request.getDescriptorForType().getFields()) {
       boolean set =
           field.isRepeated() ? request.getRepeatedFieldCount(field) > 0 : request.hasField(field);
-      if (set || field.getType() == FieldDescriptor.Type.ENUM) {
+      if (set
+          || field.getType() == FieldDescriptor.Type.ENUM
+          || field.getName().equals("allowed")) {
         copy(type, field.getName(), request.getField(field), line);
       }
     }
@@ -28,7 +30,8 @@ final class RequestFields {
   private static void copy(String type, String field, Object value, AuditLine line) {
     String named = type.startsWith("AuthRole") ? "role" : "name";
     switch (field) {
-      case "key", "range_end", "role", "revision", "alarm" -> line.with(field, value);
+      case "key", "range_end", "role", "revision", "alarm", "operation", "allowed" ->
+          line.with(field, value);
       case "name", "user" -> line.with(value instanceof ByteString ? "key" : named, value);
       case "permType" -> line.with("permission", value);
       case "action" -> line.with("operation", value);

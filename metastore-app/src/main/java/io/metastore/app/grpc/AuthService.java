@@ -9,6 +9,7 @@ import io.metastore.app.account.CallMeter;
 import io.metastore.app.auth.Logins;
 import io.metastore.app.auth.Passwords;
 import io.metastore.app.grpc.stub.AuthGrpc;
+import io.metastore.app.grpc.stub.RolesGrpc;
 import io.metastore.core.auth.AuthStore;
 import io.metastore.core.message.AuthCommand;
 import io.metastore.core.message.AuthDisableRequest;
@@ -27,6 +28,7 @@ import io.metastore.core.message.AuthUserGrantRoleResponse;
 import io.metastore.core.message.AuthUserRevokeRoleResponse;
 import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.core.message.AuthenticateResponse;
+import io.metastore.core.message.RoleOperationResponse;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -173,6 +175,10 @@ final class AuthService {
         AuthGrpc.getRoleRevokePermissionMethod(),
         AuthCommand.Builder::setRoleRevokePermission,
         AuthRoleRevokePermissionResponse.class);
+    add(
+        RolesGrpc.getRoleSetOperationMethod(),
+        AuthCommand.Builder::setRoleOperation,
+        RoleOperationResponse.class);
   }
 
   private <Q extends MessageLite, R extends Message> void add(

@@ -1,15 +1,19 @@
 package io.metastore.app.grpc;
 
+import io.grpc.Attributes;
 import io.grpc.Deadline;
+import io.grpc.Metadata;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
+import io.metastore.api.ClusterOperation;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
+import io.metastore.app.account.Account;
 import io.metastore.app.account.Accounts;
 import io.metastore.app.audit.AuditLog;
 import io.metastore.app.auth.Logins;
@@ -152,6 +156,11 @@ public final class EtcdServices implements AutoCloseable {
     return methods.resources().requests();
   }
 
+  /** Returns the account of a request, with the user that its credentials prove. */
+  public Account account(Attributes connection, Metadata headers) {
+    return methods.callers().account(connection, headers);
+  }
+
   /** Returns the limit for unsent replies, which HTTP shares. */
   public UnreadResponses unsentReplies() {
     return methods.resources().replies();
@@ -266,15 +275,20 @@ public final class EtcdServices implements AutoCloseable {
               }
               return call.store(caller).alarm(request, timeout);
             });
-    methods.addForAdmins(MaintenanceGrpc.getHashMethod(), MetadataStore::hash);
-    methods.addForAdmins(
+    methods.addOperation(
+        ClusterOperation.HASH, MaintenanceGrpc.getHashMethod(), MetadataStore::hash);
+    methods.addOperation(
+        ClusterOperation.HASH,
         MaintenanceGrpc.getHashKVMethod(),
         (own, request, timeout) -> own.hashKv(request, timeout).thenApply(EtcdHash::forClients));
     methods.add(MaintenanceGrpc.getMoveLeaderMethod(), moveLeader());
     methods.addForAdmins(MaintenanceGrpc.getDowngradeMethod(), MetadataStore::downgrade);
     methods.addQueued(
         MaintenanceGrpc.getDefragmentMethod(),
-        call -> admin((caller, request, timeout) -> defragment(timeout, call.deadline, timer)));
+        call ->
+            callers.requiring(
+                may -> may.requireOperation(ClusterOperation.DEFRAGMENT),
+                (caller, request, timeout) -> defragment(timeout, call.deadline, timer)));
     methods.addStream(
         MaintenanceGrpc.getSnapshotMethod(),
         (caller, call, request) -> snapshot(caller, request),
@@ -315,7 +329,7 @@ public final class EtcdServices implements AutoCloseable {
   private ServerStreamMethod.Source<SnapshotResponse> snapshot(
       Identity caller, SnapshotRequest request) {
     try {
-      methods.callers().permissions(caller).requireAdmin();
+      methods.callers().permissions(caller).requireOperation(ClusterOperation.SNAPSHOT);
     } catch (MetastoreException e) {
       return room -> CompletableFuture.failedFuture(e);
     }
@@ -328,7 +342,7 @@ public final class EtcdServices implements AutoCloseable {
             .next()
             .thenApply(
                 piece -> {
-                  methods.callers().permissions(caller).requireAdmin();
+                  methods.callers().permissions(caller).requireOperation(ClusterOperation.SNAPSHOT);
                   return piece;
                 });
       }

@@ -6,6 +6,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
+import io.metastore.api.ClusterOperation;
 import io.metastore.app.metrics.CallMetrics;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.auth.Permissions;
@@ -102,6 +103,15 @@ record Methods(
       MethodDescriptor<Q, R> method, StoreAction<Q, R> action) {
     addQueued(
         method, stored(action).andThen(own -> callers.requiring(Permissions::requireAdmin, own)));
+  }
+
+  /** Adds a unary method for administrators, and for users with a role that allows an operation. */
+  <Q extends MessageLite, R extends Message> void addOperation(
+      ClusterOperation operation, MethodDescriptor<Q, R> method, StoreAction<Q, R> action) {
+    addQueued(
+        method,
+        stored(action)
+            .andThen(own -> callers.requiring(may -> may.requireOperation(operation), own)));
   }
 
   /** Adds a unary method. */

@@ -1,6 +1,7 @@
 package io.metastore.app.grpc;
 
 import com.google.protobuf.ByteString;
+import io.metastore.api.ClusterOperation;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.app.grpc.stub.OverviewGrpc;
 import io.metastore.core.MetadataStore;
@@ -38,7 +39,8 @@ final class OverviewService {
             .callers()
             .requiring(
                 Permissions::requireUser, (caller, request, timeout) -> cluster(request, timeout)));
-    methods.addForAdmins(
+    methods.addOperation(
+        ClusterOperation.TOP,
         OverviewGrpc.getTrafficMethod(),
         (store, request, timeout) -> stores.reports().traffic(timeout));
     methods.addStored(OverviewGrpc.getOriginsMethod(), MetadataStore::origins);
@@ -63,6 +65,7 @@ final class OverviewService {
             .addAllReadable(intervals(permissions.readable()))
             .addAllWritable(intervals(permissions.writable()));
     state.user(caller.user()).ifPresent(user -> report.addAllRoles(user.getRolesList()));
+    permissions.operations().forEach(operation -> report.addOperations(operation.text()));
     return report.build();
   }
 

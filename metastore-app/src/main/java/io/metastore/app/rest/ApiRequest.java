@@ -40,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -70,11 +71,13 @@ final class ApiRequest implements HttpListener {
    *
    * @param methods gRPC methods by full name
    * @param certificateUser returns the user that a client's certificate names; empty if none
+   * @param accounts returns whose request it is
    * @param workers runs the requests that take many calls
    */
   record Services(
       Map<String, ServerMethodDefinition<?, ?>> methods,
       Function<SSLSession, Optional<String>> certificateUser,
+      BiFunction<Attributes, Metadata, Account> accounts,
       Workers workers) {}
 
   /**
@@ -220,7 +223,7 @@ final class ApiRequest implements HttpListener {
   }
 
   Flow flow() {
-    return Account.of(attributes(), metadata(), http().header(AUTHORIZATION.name())).flow();
+    return services.accounts().apply(attributes(), metadata()).flow();
   }
 
   /** Answers with the result of work that blocks. */

@@ -5,11 +5,13 @@ import io.metastore.api.Bytes;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.Range;
+import io.metastore.api.RangeResult;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.grpc.stub.OverviewGrpc;
 import io.metastore.core.message.CallerReport;
 import io.metastore.core.message.OverviewRequest;
+import io.metastore.protocol.history.ReadableKeys;
 import io.metastore.protocol.typed.TypedMetastore;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +48,14 @@ final class CallerStore implements AutoCloseable {
       throw MetastoreException.of(ErrorCode.REPLY_TOO_LARGE);
     }
     return key;
+  }
+
+  /** Reads keys for the response, at a revision that {@link #readable} has found. */
+  RangeResult readKept(Range range) {
+    // A linearizable read has found the revision on this member, so no further barrier is needed.
+    RangeResult found = typed.range(range.serializable());
+    found.entries().forEach(entry -> keep(entry.key()));
+    return found;
   }
 
   /** Calls a method. The wait ends with the server's request timeout, or with the request. */

@@ -2,6 +2,7 @@ package io.metastore.app.rest;
 
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.metastore.app.grpc.EtcdServices;
 import io.metastore.app.http.Endpoint;
 import io.metastore.app.http.HttpExchange;
 import io.metastore.app.http.HttpReply;
@@ -78,21 +79,19 @@ public final class RestApi implements Endpoint {
   /**
    * Creates the API.
    *
-   * @param definitions services of the client port
+   * @param grpc services of the client port
    * @param certificateUser returns the user that a client's certificate names; empty if none
    * @param workers runs the requests that take many calls
    */
   public RestApi(
-      List<ServerServiceDefinition> definitions,
-      Function<SSLSession, Optional<String>> certificateUser,
-      Workers workers) {
+      EtcdServices grpc, Function<SSLSession, Optional<String>> certificateUser, Workers workers) {
     Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
-    for (ServerServiceDefinition service : definitions) {
+    for (ServerServiceDefinition service : grpc.definitions()) {
       service
           .getMethods()
           .forEach(method -> methods.put(method.getMethodDescriptor().getFullMethodName(), method));
     }
-    services = new ApiRequest.Services(methods, certificateUser, workers);
+    services = new ApiRequest.Services(methods, certificateUser, grpc::account, workers);
   }
 
   private static byte[] description() {

@@ -1,16 +1,22 @@
 package io.metastore.app.rest;
 
 import com.google.common.collect.Lists;
+import io.metastore.api.ClusterOperation;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.grpc.stub.AuthGrpc;
+import io.metastore.app.grpc.stub.RolesGrpc;
+import io.metastore.app.http.HttpReply;
 import io.metastore.core.message.AuthRoleAddRequest;
 import io.metastore.core.message.AuthRoleDeleteRequest;
 import io.metastore.core.message.AuthRoleGetRequest;
+import io.metastore.core.message.AuthRoleGetResponse;
 import io.metastore.core.message.AuthRoleGrantPermissionRequest;
 import io.metastore.core.message.AuthRoleListRequest;
 import io.metastore.core.message.AuthRoleRevokePermissionRequest;
 import io.metastore.core.message.Permission;
+import io.metastore.core.message.RoleOperationChange;
+import io.metastore.protocol.RoleOperations;
 import io.metastore.tools.terminal.OutputRow;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,11 +38,12 @@ final class RoleResource {
     for (String name : store.call(AuthGrpc.getRoleListMethod(), all).getRolesList()) {
       AuthRoleGetRequest one = AuthRoleGetRequest.newBuilder().setRole(name).build();
       try {
-        List<Permission> granted = store.call(AuthGrpc.getRoleGetMethod(), one).getPermList();
+        AuthRoleGetResponse role = store.call(AuthGrpc.getRoleGetMethod(), one);
         roles.add(
             new OutputRow()
                 .with("name", name)
-                .with("permissions", Lists.transform(granted, RoleResource::row)));
+                .with("permissions", Lists.transform(role.getPermList(), RoleResource::row))
+                .with("operations", role.getMetastoreOperationsList()));
       } catch (MetastoreException e) {
         if (e.code() != ErrorCode.ROLE_NOT_FOUND) { // otherwise it was deleted meanwhile
           throw e;
@@ -63,8 +70,41 @@ final class RoleResource {
         AuthRoleAddRequest.newBuilder().setName(parameters.text("name")).build());
   }
 
-  /** Sets the access of a role to a key, a prefix or a range; {@code none} revokes it. */
+  /** Changes what a role permits. */
   static void change(ApiRequest request) {
+    if (request.parameters().hasAny("allow", "disallow")) {
+      setOperation(request, request.parameters().hasAny("allow"));
+    } else {
+      setAccess(request);
+    }
+  }
+
+  private static void setOperation(ApiRequest request, boolean allowed) {
+    String parameter = allowed ? "allow" : "disallow";
+    String operation = request.parameters().only(parameter).text(parameter);
+    if (ClusterOperation.ofText(operation).isEmpty()) {
+      throw ProblemException.invalid(
+          "parameter " + parameter + " must be snapshot, top, compact, defragment or hash");
+    }
+    RoleOperationChange change =
+        RoleOperationChange.newBuilder()
+            .setRole(request.name().toStringUtf8())
+            .setOperation(operation)
+            .setAllowed(allowed)
+            .build();
+    request.work(
+        store -> {
+          try {
+            var unused = store.call(RolesGrpc.getRoleSetOperationMethod(), change);
+            return HttpReply.empty(204);
+          } catch (MetastoreException e) {
+            throw RoleOperations.explained(e);
+          }
+        });
+  }
+
+  /** Sets the access of a role to a key, a prefix or a range; {@code none} revokes it. */
+  private static void setAccess(ApiRequest request) {
     Parameters parameters =
         request.parameters().only("access", "key", "prefix", "range_end", "all");
     parameters.require("key", "the key, or the beginning of the keys");

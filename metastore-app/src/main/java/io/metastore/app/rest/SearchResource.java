@@ -3,6 +3,7 @@ package io.metastore.app.rest;
 import io.metastore.api.Bytes;
 import io.metastore.api.KeyValue;
 import io.metastore.app.http.HttpReply;
+import io.metastore.protocol.history.ReadableKeys;
 import io.metastore.tools.terminal.OutputRow;
 import java.util.ArrayList;
 import java.util.List;

@@ -26,6 +26,7 @@ final class SessionResource {
         .with("user", caller.getUser())
         .with("admin", caller.getAdmin())
         .with("roles", caller.getRolesList())
+        .with("operations", caller.getOperationsList())
         .with("readable", Lists.transform(caller.getReadableList(), SessionResource::interval))
         .with("writable", Lists.transform(caller.getWritableList(), SessionResource::interval))
         .with("revision", caller.getRevision())

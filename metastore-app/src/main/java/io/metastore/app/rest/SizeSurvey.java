@@ -7,6 +7,7 @@ import io.metastore.app.grpc.stub.OverviewGrpc;
 import io.metastore.app.prefix.LargestPrefixes;
 import io.metastore.core.message.KeySizesRequest;
 import io.metastore.core.message.KeySizesResponse;
+import io.metastore.protocol.history.ReadableKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;

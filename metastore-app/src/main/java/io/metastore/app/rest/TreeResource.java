@@ -24,7 +24,8 @@ final class TreeResource {
     long revision = parameters.number("revision");
     request.work(
         store -> {
-          KeyTree tree = store.readable(prefix, revision).tree(store, prefix, from, limit);
+          KeyTree tree =
+              store.readable(prefix, revision).tree(store::readKept, prefix, from, limit);
           return ResponseJson.object(
               new OutputRow()
                   .with("revision", tree.revision())

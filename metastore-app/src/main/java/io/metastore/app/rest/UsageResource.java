@@ -5,6 +5,7 @@ import io.metastore.api.Bytes;
 import io.metastore.app.http.HttpReply;
 import io.metastore.app.prefix.LargestPrefixes;
 import io.metastore.protocol.history.KeyTree;
+import io.metastore.protocol.history.ReadableKeys;
 import io.metastore.tools.terminal.OutputRow;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,7 +44,7 @@ final class UsageResource {
   }
 
   private KeyTree children(Bytes prefix) {
-    return keys.tree(store, prefix, Bytes.EMPTY, CHILDREN_MAX);
+    return keys.tree(store::readKept, prefix, Bytes.EMPTY, CHILDREN_MAX);
   }
 
   private static List<KeyTree.Child> folders(KeyTree tree) {

@@ -193,7 +193,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       int messageBytesMax = EtcdServices.messageBytesMax(limits.requestBytesMax());
       int textBytesMax = JSON_BYTES_PER_BYTE * messageBytesMax;
       Workers workers = new Workers(timer, limits.requestTimeout(), memory);
-      all.putAll(data(definitions, addresses.clients(), limits, textBytesMax, workers, timer));
+      all.putAll(data(services, addresses.clients(), limits, textBytesMax, workers, timer));
       HttpOptions http = limits.http();
       Endpoint rules = new AccessRules(http.hosts(), http.origins(), http.names(), new Router(all));
       HttpPort metrics =
@@ -246,7 +246,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
 
   /** Returns the endpoints for data, and the console that uses them, as far as they are on. */
   private static Map<String, Endpoint> data(
-      List<ServerServiceDefinition> definitions,
+      EtcdServices services,
       PortAddresses clients,
       Limits limits,
       int textBytesMax,
@@ -257,10 +257,10 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       endpoints.putAll(new ConsoleFiles(timer).endpoints());
     }
     if (limits.http().data()) {
-      RestApi rest = new RestApi(definitions, clients::certificateUser, workers);
+      RestApi rest = new RestApi(services, clients::certificateUser, workers);
       endpoints.put("/", rest.pagesAtRoot(new Router(endpoints)));
       endpoints.putAll(rest.endpoints());
-      endpoints.putAll(new JsonGateway(definitions, textBytesMax).endpoints());
+      endpoints.putAll(new JsonGateway(services.definitions(), textBytesMax).endpoints());
     }
     return endpoints;
   }

@@ -195,4 +195,25 @@ final class TrafficReportsTest {
     assertEquals("127.0.0.1:77", report.getWatches(0).getAddress());
     assertEquals(1000, report.getWatches(0).getWatches());
   }
+
+  @Test
+  void aUserHasOneTotalForAllItsHostsAndMembers() {
+    for (int host = 1; host <= 8; host++) {
+      var address = new InetSocketAddress(InetAddresses.forString("127.0.0." + host), 7);
+      var meter =
+          new CallMeter(
+              accounts, new Account(new CallOrigin(address, "", 0), "ann", "app" + host), "KV/Put");
+      meter.received(PutRequest.getDefaultInstance());
+    }
+    put(1, "/without/user");
+    ClusterReport.Entry.Builder older = reporting("n2");
+    older.getReportBuilder().getTrafficBuilder().clearUsers();
+
+    var users =
+        TrafficReports.ofCluster(
+                ClusterReport.newBuilder().addMembers(reporting("n1")).addMembers(older).build())
+            .getUsersList();
+    assertEquals(List.of("ann"), users.stream().map(user -> user.getUser()).toList());
+    assertEquals(16, users.getFirst().getRequests(), 0.01);
+  }
 }

@@ -55,6 +55,18 @@ final class RestAuthTest {
       assertEquals(403, server.send("GET", "/kv/?watch", reader).status());
       assertEquals(403, server.send("DELETE", "/members/1", reader).status());
       assertEquals(200, server.send("GET", "/members", reader).status());
+
+      assertEquals(403, server.send("GET", "/top", reader).status());
+      assertEquals(403, server.send("POST", "/roles/reader?allow=top", reader).status());
+      assertEquals(400, server.send("POST", "/roles/reader?allow=fly", root).status());
+      assertEquals(400, server.send("POST", "/roles/reader?allow=top&key=a", root).status());
+      assertEquals(204, server.send("POST", "/roles/reader?allow=top", root).status());
+      assertTrue(server.send("GET", "/roles", root).text().contains("\"operations\":[\"top\"]"));
+      assertTrue(
+          server.send("GET", "/session", reader).text().contains("\"operations\":[\"top\"]"));
+      assertTrue(server.send("GET", "/top", reader).text().contains("\"users\":[{\"user\":"));
+      assertEquals(204, server.send("POST", "/roles/reader?disallow=top", root).status());
+      assertEquals(403, server.send("GET", "/top", reader).status());
     }
   }
 }

@@ -134,7 +134,9 @@ public final class EtcdFileBuilder implements BackupSink, Closeable {
       file.put(EtcdSchema.USERS, user.getName().toByteArray(), user.toByteArray());
     }
     for (Role role : header.getRolesList()) {
-      file.put(EtcdSchema.ROLES, role.getName().toByteArray(), role.toByteArray());
+      // etcd would keep the operations unseen, and a restore would bring them back.
+      Role plain = role.toBuilder().clearMetastoreOperations().build();
+      file.put(EtcdSchema.ROLES, role.getName().toByteArray(), plain.toByteArray());
     }
   }
 

@@ -48,6 +48,7 @@ public final class AuthCommands {
               RoleCommands.grant(ledger, command.getRoleGrantPermission());
           case ROLE_REVOKE_PERMISSION ->
               RoleCommands.revoke(ledger, command.getRoleRevokePermission());
+          case ROLE_OPERATION -> RoleCommands.setOperation(ledger, command.getRoleOperation());
           case CHANGE_NOT_SET ->
               throw new IllegalStateException(
                   "log entry " + index + " has an auth command that this release does not know");

@@ -1,6 +1,7 @@
 package io.metastore.core.auth;
 
 import com.google.protobuf.ByteString;
+import io.metastore.api.ClusterOperation;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.KeyRange;
@@ -18,6 +19,7 @@ import io.metastore.core.mvcc.KeyRanges;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,14 +69,32 @@ public final class Permissions {
 
   /** Checks that the caller may administer the cluster. */
   public void requireAdmin() {
+    requireAdminOr(rights -> false);
+  }
+
+  /** Checks that the caller is an administrator, or has a role that allows an operation. */
+  public void requireOperation(ClusterOperation operation) {
+    requireAdminOr(rights -> rights.operations().contains(operation));
+  }
+
+  private void requireAdminOr(Predicate<Rights> enough) {
     requireUser();
-    if (!isUnrestricted()
-        && !state
+    if (isUnrestricted()) {
+      return;
+    }
+    Rights rights =
+        state
             .rights(caller.user())
-            .orElseThrow(() -> MetastoreException.of(ErrorCode.USER_NOT_FOUND))
-            .root()) {
+            .orElseThrow(() -> MetastoreException.of(ErrorCode.USER_NOT_FOUND));
+    if (!rights.root() && !enough.test(rights)) {
       throw MetastoreException.of(ErrorCode.PERMISSION_DENIED);
     }
+  }
+
+  /** Returns the operations that the caller may run, in order. Throws if it is no valid user. */
+  public List<ClusterOperation> operations() {
+    Rights rights = checkedRights();
+    return rights == null ? List.of(ClusterOperation.values()) : List.copyOf(rights.operations());
   }
 
   /** Returns the caller's rights; null if everything is permitted. */
@@ -130,9 +150,18 @@ public final class Permissions {
     }
   }
 
-  /** Checks a range. */
+  /**
+   * Checks a range. Whoever may save a snapshot may count the smallest key, because a client asks
+   * in that way whether a member is current.
+   */
   public void check(RangeRequest request) {
-    requireRead(request.getKey(), request.getRangeEnd());
+    boolean probe =
+        request.getCountOnly()
+            && request.getKey().equals(FIRST_KEY)
+            && request.getRangeEnd().isEmpty();
+    if (!probe || !operations().contains(ClusterOperation.SNAPSHOT)) {
+      requireRead(request.getKey(), request.getRangeEnd());
+    }
   }
 
   /** Checks a question about the origins of changes, which needs the same as a read of the keys. */

@@ -1,5 +1,6 @@
 package io.metastore.core.auth;
 
+import io.metastore.api.ClusterOperation;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.message.AlarmRequest.AlarmAction;
 import io.metastore.core.message.AuthCommand;
@@ -19,6 +20,7 @@ final class ProposalCheck {
       case PUT -> permissions.check(proposal.getPut(), view);
       case DELETE_RANGE -> permissions.check(proposal.getDeleteRange());
       case TXN -> permissions.check(proposal.getTxn(), view);
+      case COMPACTION -> permissions.requireOperation(ClusterOperation.COMPACT);
       case LEASE_GRANT -> permissions.requireUser();
       case LEASE_REVOKE -> permissions.checkLeaseWrite(proposal.getLeaseRevoke().getID(), view);
       case ALARM -> {

@@ -14,11 +14,15 @@ import io.metastore.core.message.AuthRoleRevokePermissionRequest;
 import io.metastore.core.message.AuthRoleRevokePermissionResponse;
 import io.metastore.core.message.Permission;
 import io.metastore.core.message.Role;
+import io.metastore.core.message.RoleOperationChange;
+import io.metastore.core.message.RoleOperationResponse;
 import io.metastore.core.message.User;
 import io.metastore.core.mvcc.KeyRanges;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Commands on roles. Belongs to the apply thread. */
 final class RoleCommands {
@@ -83,6 +87,24 @@ final class RoleCommands {
     }
     replace(ledger, role, permissions);
     return AuthRoleRevokePermissionResponse.newBuilder();
+  }
+
+  /** Takes any name, so that the outcome does not depend on the operations of a release. */
+  static Message.Builder setOperation(AuthLedger ledger, RoleOperationChange change) {
+    if (change.getRole().equals(AuthState.ROOT)) {
+      throw MetastoreException.of(ErrorCode.INVALID_AUTH_MGMT);
+    }
+    Role role = require(ledger, change.getRole());
+    Set<String> operations = new TreeSet<>(role.getMetastoreOperationsList());
+    if (change.getAllowed()) {
+      operations.add(change.getOperation());
+    } else if (!operations.remove(change.getOperation())) {
+      throw MetastoreException.of(ErrorCode.PERMISSION_NOT_GRANTED);
+    }
+    ledger.put(
+        role.toBuilder().clearMetastoreOperations().addAllMetastoreOperations(operations).build());
+    ledger.raiseRevision();
+    return RoleOperationResponse.newBuilder();
   }
 
   private static void replace(AuthLedger ledger, Role role, List<Permission> permissions) {

@@ -11,6 +11,7 @@ import io.metastore.core.mvcc.KeyRanges;
 import io.metastore.core.mvcc.LogCursor;
 import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.Revision;
+import io.metastore.core.mvcc.RevisionGaps;
 import io.metastore.protocol.EpochMicros;
 import io.metastore.protocol.RevisionTimes;
 import java.time.Instant;
@@ -60,6 +61,12 @@ public final class OriginQueries {
    */
   public static RevisionAtResponse revisionAt(
       ReadState state, RevisionAtRequest request, InstantSource clock) {
+    if (request.hasWritesBack()) {
+      long back =
+          RevisionGaps.of(state.view())
+              .back(state.revisionToRead(), Math.max(0, request.getWritesBack()));
+      return RevisionAtResponse.newBuilder().setRevisionBack(back).build();
+    }
     Instant now = clock.instant();
     OriginReader reader = new OriginReader(state);
     long time = Math.max(0, request.getTimeMicros());

@@ -53,7 +53,7 @@ public enum ClusterVersion {
 
   /**
    * Large values are packed. Members prove a key of their cluster to each other. Revisions may have
-   * gaps. Prefixes may have quotas. A stop may seal the cluster.
+   * gaps. Prefixes may have quotas. A stop may seal the cluster. Roles may allow operations.
    */
   V8(
       8,
@@ -91,6 +91,11 @@ public enum ClusterVersion {
           "metastorepb.QuotaCounters.keys",
           "metastorepb.QuotaCounters.live_bytes",
           "metastorepb.QuotaCounters.history_bytes",
+          "metastorepb.AuthCommand.role_operation",
+          "metastorepb.RoleOperationChange.role",
+          "metastorepb.RoleOperationChange.operation",
+          "metastorepb.RoleOperationChange.allowed",
+          "authpb.Role.metastore_operations",
           "metastorepb.MemberCommand.seal",
           "metastorepb.SealChange.expected",
           "metastorepb.SealChange.next",

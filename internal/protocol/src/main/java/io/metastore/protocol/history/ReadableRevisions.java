@@ -42,20 +42,6 @@ public record ReadableRevisions(Metastore store, Bytes key) {
     }
   }
 
-  /** Returns the revision that is a number of writes before the newest one, but at least 1. */
-  public long back(long newest, long writes) {
-    long revision = Math.max(1, newest - writes);
-    long oldest = from(1);
-    while (revision >= oldest) {
-      long end = from(revision);
-      if (end == revision) {
-        break;
-      }
-      revision = Math.max(1, before(revision, oldest) - (end - revision));
-    }
-    return revision;
-  }
-
   /** Returns the revision before the gap that has {@code lost}, but at least {@code oldest - 1}. */
   long before(long lost, long oldest) {
     long end = from(lost);

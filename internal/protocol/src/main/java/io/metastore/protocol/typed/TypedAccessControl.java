@@ -2,6 +2,7 @@ package io.metastore.protocol.typed;
 
 import io.metastore.api.AccessControl;
 import io.metastore.api.Bytes;
+import io.metastore.api.ClusterOperation;
 import io.metastore.api.KeyPermission;
 import io.metastore.api.Keys;
 import io.metastore.api.Range;
@@ -20,6 +21,7 @@ import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.core.message.Permission;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.protocol.Call;
+import io.metastore.protocol.RoleOperations;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
@@ -218,6 +220,40 @@ record TypedAccessControl(BlockingCalls calls) implements AccessControl {
                 .setRole(name(role, "role"))
                 .setKey(range.getKey())
                 .setRangeEnd(range.getRangeEnd()));
+  }
+
+  @Override
+  public List<ClusterOperation> operationsOf(String role) {
+    AuthRoleGetRequest request =
+        AuthRoleGetRequest.newBuilder().setRole(name(role, "role")).build();
+    return calls.call(Call.ROLE_GET, request).getMetastoreOperationsList().stream()
+        .flatMap(text -> ClusterOperation.ofText(text).stream())
+        .sorted()
+        .toList();
+  }
+
+  @Override
+  public void allowOperation(String role, ClusterOperation operation) {
+    setOperation(role, operation, true);
+  }
+
+  @Override
+  public void disallowOperation(String role, ClusterOperation operation) {
+    setOperation(role, operation, false);
+  }
+
+  private void setOperation(String role, ClusterOperation operation, boolean allowed) {
+    String text = Objects.requireNonNull(operation, "operation").text();
+    try {
+      change(
+          c ->
+              c.getRoleOperationBuilder()
+                  .setRole(name(role, "role"))
+                  .setOperation(text)
+                  .setAllowed(allowed));
+    } catch (RefusedException e) {
+      throw RoleOperations.explained(e);
+    }
   }
 
   private static RangeRequest interval(Keys keys) {

@@ -54,6 +54,7 @@ abstract class ClientCommand implements Callable<Integer> {
   private @Nullable StandardStreams streams;
   private @Nullable CommandOutput output;
   private @Nullable ClusterSurvey survey;
+  private @Nullable OverviewClient reports;
   private String endpoints = "";
 
   /** Work without a cluster, which returns the exit code. */
@@ -154,8 +155,9 @@ abstract class ClientCommand implements Callable<Integer> {
           endpoints =
               options.endpoints().stream().map(URI::toString).collect(Collectors.joining(","));
           try (Metastore store = CommandClient.connect(options, this::hint);
-              OverviewClient reports = new OverviewClient(options)) {
-            survey = new ClusterSurvey(store, reports, options);
+              OverviewClient overview = new OverviewClient(options)) {
+            reports = overview;
+            survey = new ClusterSurvey(store, overview, options);
             return work.run(store);
           }
         });
@@ -164,6 +166,11 @@ abstract class ClientCommand implements Callable<Integer> {
   /** Returns the verdict on the cluster, within {@link #connected}. */
   final ClusterHealth health() throws IOException, InterruptedException {
     return Objects.requireNonNull(survey).run();
+  }
+
+  /** Returns the reader of the cluster's reports, within {@link #connected}. */
+  final OverviewClient reports() {
+    return Objects.requireNonNull(reports);
   }
 
   /** Prints rows from the cluster as a table. */
@@ -197,6 +204,11 @@ abstract class ClientCommand implements Callable<Integer> {
 
   /** Returns the failure for the user, with its exit code. */
   CommandFailure explain(MetastoreException e) {
-    return ClusterFailures.explain(e, endpoints);
+    return ClusterFailures.explain(e, endpoints, this::permission);
+  }
+
+  /** Returns how the user gets the right to run this command. See {@link Remedies}. */
+  String permission() {
+    return Remedies.ROOT;
   }
 }

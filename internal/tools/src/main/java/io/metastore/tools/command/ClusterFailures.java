@@ -12,12 +12,19 @@ import io.metastore.protocol.history.PastKeys;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.CommandFailure;
 import java.net.URI;
+import java.util.function.Supplier;
 
 /** Exit codes and remedies for the failures of requests. Stateless. */
 final class ClusterFailures {
   private ClusterFailures() {}
 
-  static CommandFailure explain(MetastoreException e, String endpoints) {
+  /**
+   * Returns the failure for the user.
+   *
+   * @param permission the remedy if a permission is missing
+   */
+  static CommandFailure explain(
+      MetastoreException e, String endpoints, Supplier<String> permission) {
     String reason = reason(e);
     if (CommandClient.isUnreachable(e)) {
       return new CommandFailure(ExitCodes.UNAVAILABLE, reason);
@@ -31,7 +38,7 @@ final class ClusterFailures {
     }
     // A member that refuses for lack of memory names another remedy itself.
     boolean named = String.valueOf(e.getMessage()).startsWith(ErrorCode.NO_SPACE.text() + ":");
-    String remedy = named ? "" : remedy(e.code());
+    String remedy = named ? "" : remedy(e.code(), permission);
     return new CommandFailure(
         exitCode(e.code()), remedy.isEmpty() ? reason : reason + ": " + remedy);
   }
@@ -72,12 +79,15 @@ final class ClusterFailures {
     };
   }
 
-  private static String remedy(ErrorCode code) {
+  private static String remedy(ErrorCode code, Supplier<String> permission) {
     return switch (code) {
       case COMPACTED -> "`metastore history KEY` shows what is left, and " + PastKeys.FROM_BACKUP;
       case FUTURE_REV -> "`metastore status` shows the current revision";
       case USER_EMPTY -> "authentication is on; log in with --user or a context";
-      case PERMISSION_DENIED -> "use another --user, or see `metastore role grant`";
+      case PERMISSION_DENIED -> permission.get();
+      case AUTH_FAILED ->
+          "check --user and its password, or ask root to run `metastore user passwd USER`";
+      case NO_PASSWORD_USER -> "log in with the user's certificate, in --cert and --key";
       case NO_SPACE ->
           "add space, or delete keys, run `metastore compact`, then `metastore alarm disarm`";
       case ROOT_USER_NOT_EXIST -> "run `metastore user add root`";

@@ -1,10 +1,9 @@
 package io.metastore.tools.command;
 
-import io.metastore.api.Bytes;
+import io.metastore.api.ClusterOperation;
 import io.metastore.api.Metastore;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
-import io.metastore.protocol.history.ReadableRevisions;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.OutputRow;
 import java.io.IOException;
@@ -35,13 +34,21 @@ final class CompactionCommand extends ConnectedCommand {
   @Mixin private ConsentFlags consent = new ConsentFlags();
 
   @Override
+  String permission() {
+    return Remedies.operation(ClusterOperation.COMPACT);
+  }
+
+  @Override
   int run(Metastore store) throws IOException {
     long mark;
     if (revision != null && keep == null) {
       mark = PastPoint.revision(store, out(), "<revision>", revision, 1);
     } else if (keep != null && revision == null) {
       long writes = Notation.atLeast(0, "--keep", keep);
-      mark = new ReadableRevisions(store, Bytes.of("\0")).back(store.status().revision(), writes);
+      mark =
+          Math.max(
+              1,
+              reports().revisionBack(writes).orElseGet(() -> store.status().revision() - writes));
     } else {
       throw CommandFailure.usage("give either a revision or --keep");
     }

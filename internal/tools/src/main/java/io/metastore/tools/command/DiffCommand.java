@@ -46,6 +46,11 @@ final class DiffCommand extends ConnectedCommand {
   private boolean exitCode;
 
   @Override
+  String permission() {
+    return selection.permission("read");
+  }
+
+  @Override
   int run(Metastore store) {
     long to = PastPoint.revision(store, out(), "--to", second, 0);
     long first =

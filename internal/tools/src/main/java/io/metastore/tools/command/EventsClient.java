@@ -45,7 +45,7 @@ final class EventsClient {
       return endpoint + " runs etcd, which has no events: read its log";
     }
     if (ClusterFailures.exitCode(code) == ExitCodes.DENIED) {
-      throw ClusterFailures.explain(MetastoreException.of(code), endpoint.toString());
+      throw MetastoreException.of(code);
     }
     return ClusterFailures.at(endpoint, status);
   }

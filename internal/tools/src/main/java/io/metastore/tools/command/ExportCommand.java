@@ -66,6 +66,11 @@ final class ExportCommand extends ConnectedCommand {
   private long skipped;
 
   @Override
+  String permission() {
+    return Remedies.keys("read", syntax.prefix(prefix), true);
+  }
+
+  @Override
   int run(Metastore store) throws IOException {
     if (Path.of("-").equals(file)) {
       file = null;

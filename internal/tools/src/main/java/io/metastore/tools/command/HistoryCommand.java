@@ -76,6 +76,11 @@ final class HistoryCommand extends ConnectedCommand {
   private boolean detailed;
 
   @Override
+  String permission() {
+    return selection.permission("read");
+  }
+
+  @Override
   int run(Metastore store) {
     long left = Notation.atLeast(1, "--limit", limit);
     OriginFilter filter =
@@ -85,6 +90,7 @@ final class HistoryCommand extends ConnectedCommand {
     String noun = selection.isPrefix() ? "change" : "version";
     long from = filter.start(store, PastPoint.revision(store, out(), "--rev", point, 0));
     Page page;
+    boolean hidesUser = false;
     try (OutputTable table = out().table()) {
       do {
         int wanted = (int) Math.min(left, PAGE_VERSIONS);
@@ -97,11 +103,15 @@ final class HistoryCommand extends ConnectedCommand {
         for (Change change : selected.changes()) {
           OutputRow row = new OutputRow().with("revision", change.revision());
           RevisionOrigin origin = selected.origins().get(change.revision());
+          hidesUser |= !withOrigins && origin != null && origin.user().isPresent();
           table.add(change.cells().apply(withOrigins ? withOrigin(row, origin) : row));
         }
         left -= selected.changes().size();
         from = selected.next();
       } while (left > 0 && from != 0);
+    }
+    if (hidesUser) {
+      out().note("A pipe gets no times and no users; add --long for them.");
     }
     if (from != 0) {
       out()

@@ -76,6 +76,11 @@ final class ImportCommand extends ClientCommand {
   private long skipped;
 
   @Override
+  String permission() {
+    return Remedies.eachKey("write", "that --dry-run lists, or with --prefix for their prefix");
+  }
+
+  @Override
   public Integer call() throws IOException {
     return dryRun
         ? locally(() -> withFile(this::list))

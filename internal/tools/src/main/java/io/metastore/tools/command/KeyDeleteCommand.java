@@ -29,6 +29,12 @@ final class KeyDeleteCommand extends ConnectedCommand {
   @Mixin private AllFlag all = new AllFlag();
 
   @Override
+  String permission() {
+    boolean shows = selection.isPrefix() && !consent.isGiven();
+    return selection.permission(consent.isDryRun() ? "read" : shows ? "readwrite" : "write");
+  }
+
+  @Override
   int run(Metastore store) throws IOException {
     return consent.isDryRun() ? list(store) : delete(store);
   }

@@ -44,6 +44,11 @@ final class KeyGetCommand extends ConnectedCommand {
   }
 
   @Override
+  String permission() {
+    return selection.permission("read");
+  }
+
+  @Override
   int run(Metastore store) {
     // One more key tells whether the limit cuts the output.
     long read = Notation.atLeast(0, "--limit", limit) == 0 ? 0 : Math.max(limit, limit + 1);

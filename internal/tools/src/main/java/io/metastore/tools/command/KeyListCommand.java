@@ -10,6 +10,7 @@ import io.metastore.tools.command.FolderSelection.Folder;
 import io.metastore.tools.terminal.OutputRow;
 import io.metastore.tools.terminal.OutputTable;
 import io.metastore.tools.terminal.TextStyle;
+import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,18 +34,25 @@ final class KeyListCommand extends ConnectedCommand {
   private boolean zero;
 
   @Override
-  int run(Metastore store) {
-    Folder folder = selection.find(store, out());
+  String permission() {
+    return selection.permission();
+  }
+
+  @Override
+  int run(Metastore store) throws IOException {
+    Folder folder = selection.find(store, reports(), out());
     try (OutputTable table = out().table()) {
       if (recursive) {
-        store.stream(Range.of(Keys.prefix(folder.prefix())).keysOnly().at(folder.revision()))
-            .forEach(entry -> print(new KeyTree.Child(entry.key(), 1, Optional.of(entry)), table));
+        for (Keys part : folder.readable().parts()) {
+          store.stream(Range.of(part).keysOnly().at(folder.readable().revision()))
+              .forEach(
+                  entry -> print(new KeyTree.Child(entry.key(), 1, Optional.of(entry)), table));
+        }
         return 0;
       }
       Optional<Bytes> from = Optional.of(Bytes.EMPTY);
       while (from.isPresent()) {
-        KeyTree page =
-            KeyTree.read(store, folder.prefix(), from.get(), folder.revision(), PAGE_CHILDREN);
+        KeyTree page = folder.page(store, from.get(), PAGE_CHILDREN);
         page.children().forEach(child -> print(child, table));
         from = page.next();
       }

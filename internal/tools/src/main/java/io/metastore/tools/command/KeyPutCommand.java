@@ -52,6 +52,14 @@ final class KeyPutCommand extends ConnectedCommand {
   private @Nullable Long expected;
 
   @Override
+  String permission() {
+    String access = expected == null ? "write" : "readwrite";
+    return lease == null
+        ? Remedies.keys(access, syntax.key(key), false)
+        : Remedies.eachKey(access, "of the lease and for this key");
+  }
+
+  @Override
   int run(Metastore store) throws IOException {
     if (lease != null && ttl != null) {
       throw CommandFailure.usage("--lease and --ttl exclude each other");

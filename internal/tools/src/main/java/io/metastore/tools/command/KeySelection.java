@@ -44,4 +44,9 @@ final class KeySelection {
         ExitCodes.NOT_FOUND,
         (prefix ? "no key begins with " : "there is no key ") + SafeText.key(bytes()));
   }
+
+  /** Returns the remedy if the user lacks an access to these keys. */
+  String permission(String access) {
+    return Remedies.keys(access, bytes(), prefix);
+  }
 }

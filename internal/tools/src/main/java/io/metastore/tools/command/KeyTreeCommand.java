@@ -7,6 +7,7 @@ import io.metastore.tools.command.FolderSelection.Folder;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.SafeText;
 import io.metastore.tools.terminal.TextStyle;
+import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,12 +30,17 @@ final class KeyTreeCommand extends ConnectedCommand {
   private int limit = 20;
 
   @Override
-  int run(Metastore store) {
+  String permission() {
+    return selection.permission();
+  }
+
+  @Override
+  int run(Metastore store) throws IOException {
     Notation.atLeast(1, "--limit", limit);
     if (Notation.atLeast(1, "--depth", depth) > DEPTH_MAX) {
       throw CommandFailure.usage("--depth=" + depth + ": must be at most " + DEPTH_MAX);
     }
-    Folder root = selection.find(store, out());
+    Folder root = selection.find(store, reports(), out());
     KeyTree.Child top = new KeyTree.Child(root.prefix(), root.keys(), Optional.empty());
     print(top, root.prefix(), "", 0);
     children(store, root, "", 1);
@@ -42,14 +48,14 @@ final class KeyTreeCommand extends ConnectedCommand {
   }
 
   private void children(Metastore store, Folder folder, String indent, int level) {
-    KeyTree page = KeyTree.read(store, folder.prefix(), Bytes.EMPTY, folder.revision(), limit);
+    KeyTree page = folder.page(store, Bytes.EMPTY, limit);
     long left = page.keys();
     for (KeyTree.Child child : page.children()) {
       left -= child.keys();
       Bytes name = Bytes.copyOf(child.path().asByteBuffer().position(folder.prefix().size()));
       print(child, name, indent + (left == 0 ? "└── " : "├── "), level);
       if (child.isFolder() && level < depth) {
-        Folder inner = new Folder(child.path(), folder.revision(), child.keys());
+        Folder inner = new Folder(child.path(), folder.readable(), child.keys());
         children(store, inner, indent + (left == 0 ? "    " : "│   "), level + 1);
       }
     }

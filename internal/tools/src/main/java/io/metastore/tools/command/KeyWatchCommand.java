@@ -44,6 +44,11 @@ final class KeyWatchCommand extends ConnectedCommand {
   private long count = Long.MAX_VALUE;
 
   @Override
+  String permission() {
+    return selection.permission("read");
+  }
+
+  @Override
   int run(Metastore store) {
     long revision =
         PastPoint.revision(store, out(), "--rev", point, 0) + (PastPoint.isRevision(point) ? 0 : 1);

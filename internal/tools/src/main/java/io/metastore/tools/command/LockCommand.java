@@ -1,5 +1,6 @@
 package io.metastore.tools.command;
 
+import io.metastore.api.Bytes;
 import io.metastore.api.Lease;
 import io.metastore.api.Lock;
 import io.metastore.api.Metastore;
@@ -78,6 +79,11 @@ final class LockCommand extends ConnectedCommand {
       argument.setValue(new ArrayList<>(words.reversed()));
       words.clear();
     }
+  }
+
+  @Override
+  String permission() {
+    return Remedies.keys("readwrite", Bytes.of(name + "/"), true);
   }
 
   @Override

@@ -7,8 +7,14 @@ import io.metastore.api.ConnectOptions;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.client.RemoteMember;
+import io.metastore.core.message.CallerReport;
 import io.metastore.core.message.ClusterReport;
+import io.metastore.core.message.KeyInterval;
+import io.metastore.core.message.LeaseTimeToLiveRequest;
+import io.metastore.core.message.LeaseTimeToLiveResponse;
 import io.metastore.core.message.OverviewRequest;
+import io.metastore.core.message.RevisionAtRequest;
+import io.metastore.core.message.RevisionAtResponse;
 import io.metastore.core.message.TrafficReport;
 import io.metastore.protocol.Call;
 import io.metastore.protocol.ToolCalls;
@@ -33,6 +39,8 @@ final class OverviewClient implements AutoCloseable {
   /** Time for which a member waits for a silent one before it reports. */
   private static final Duration SILENCE = Duration.ofSeconds(2);
 
+  private static final OverviewRequest ALL = OverviewRequest.getDefaultInstance();
+
   private final ConnectOptions options;
   private @Nullable RemoteMember member;
 
@@ -42,8 +50,42 @@ final class OverviewClient implements AutoCloseable {
 
   TrafficReport traffic() throws IOException {
     Map<URI, Status> failures = new LinkedHashMap<>();
-    return read(ToolCalls.TRAFFIC, options.endpoints(), options.requestTimeout(), failures)
+    return read(ToolCalls.TRAFFIC, ALL, options.endpoints(), options.requestTimeout(), failures)
         .orElseThrow(() -> explain(failures));
+  }
+
+  /** Returns the keys that the user may read. etcd does not tell, and so gives none. */
+  List<KeyInterval> readable() throws IOException {
+    return ask(ToolCalls.CALLER, ALL).map(CallerReport::getReadableList).orElse(List.of());
+  }
+
+  /** Returns the times of a lease without its keys, which the user may not all be able to read. */
+  LeaseTimeToLiveResponse leaseTimes(long id) throws IOException {
+    return ask(Call.LEASE_TTL, LeaseTimeToLiveRequest.newBuilder().setID(id).build()).orElseThrow();
+  }
+
+  /**
+   * Returns the revision that is a number of writes before the newest one; empty if the server
+   * leaves no gaps between its revisions.
+   */
+  Optional<Long> revisionBack(long writes) throws IOException {
+    return ask(Call.REVISION_AT, RevisionAtRequest.newBuilder().setWritesBack(writes).build())
+        .filter(RevisionAtResponse::hasRevisionBack)
+        .map(RevisionAtResponse::getRevisionBack);
+  }
+
+  /** Returns a response; empty if the server lacks the method. */
+  private <Q extends Message, R extends Message> Optional<R> ask(Call<Q, R> method, Q request)
+      throws IOException {
+    Map<URI, Status> failures = new LinkedHashMap<>();
+    Optional<R> response =
+        read(method, request, options.endpoints(), options.requestTimeout(), failures);
+    if (response.isEmpty()
+        && failures.values().stream()
+            .noneMatch(one -> isUnknownCall(one) || code(one) == ErrorCode.NOT_CAPABLE)) {
+      throw explain(failures);
+    }
+    return response;
   }
 
   /**
@@ -57,7 +99,7 @@ final class OverviewClient implements AutoCloseable {
     List<URI> endpoints =
         options.endpoints().stream().sorted(Comparator.comparing(silent::contains)).toList();
     Optional<ClusterReport> report =
-        read(ToolCalls.CLUSTER, endpoints, options.requestTimeout().plus(SILENCE), failures);
+        read(ToolCalls.CLUSTER, ALL, endpoints, options.requestTimeout().plus(SILENCE), failures);
     return report.isEmpty() && failures.values().stream().anyMatch(OverviewClient::isUnknownCall)
         ? Optional.of(ClusterReport.getDefaultInstance())
         : report;
@@ -78,15 +120,16 @@ final class OverviewClient implements AutoCloseable {
     }
   }
 
-  private <R extends Message> Optional<R> read(
-      Call<OverviewRequest, R> method,
+  private <Q extends Message, R extends Message> Optional<R> read(
+      Call<Q, R> method,
+      Q request,
       List<URI> endpoints,
       Duration timeout,
       Map<URI, Status> failures)
       throws IOException {
     if (member != null) {
       try {
-        return Optional.of(member.call(method, OverviewRequest.getDefaultInstance(), timeout));
+        return Optional.of(member.call(method, request, timeout));
       } catch (StatusRuntimeException e) {
         close(); // the member has stopped, or the token has expired
       }
@@ -95,7 +138,7 @@ final class OverviewClient implements AutoCloseable {
       member = RemoteMember.open(endpoint, options);
       try {
         member.logIn();
-        return Optional.of(member.call(method, OverviewRequest.getDefaultInstance(), timeout));
+        return Optional.of(member.call(method, request, timeout));
       } catch (StatusRuntimeException e) {
         close();
         failures.put(endpoint, e.getStatus());
@@ -120,14 +163,12 @@ final class OverviewClient implements AutoCloseable {
     return ClusterFailures.exitCode(code(status)) == ExitCodes.DENIED;
   }
 
-  private static CommandFailure explain(Map<URI, Status> failures) {
+  private static RuntimeException explain(Map<URI, Status> failures) {
     List<String> reasons = new ArrayList<>();
     for (Map.Entry<URI, Status> failure : failures.entrySet()) {
       Status status = failure.getValue();
       if (isDenied(status)) {
-        return new CommandFailure(
-            ExitCodes.DENIED,
-            "--callers needs a user with the role root (--user): " + status.getDescription());
+        return MetastoreException.of(code(status));
       }
       reasons.add(
           isUnknownCall(status)

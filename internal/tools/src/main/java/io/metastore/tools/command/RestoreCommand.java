@@ -71,6 +71,11 @@ final class RestoreCommand extends ConnectedCommand {
   }
 
   @Override
+  String permission() {
+    return selection.permission(consent.isDryRun() ? "read" : "readwrite");
+  }
+
+  @Override
   int run(Metastore store) throws IOException {
     if (!consent.isDryRun()) {
       var unused = all.check(selection.keys());

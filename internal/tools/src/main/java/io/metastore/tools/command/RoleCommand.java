@@ -1,6 +1,7 @@
 package io.metastore.tools.command;
 
 import io.metastore.api.Bytes;
+import io.metastore.api.ClusterOperation;
 import io.metastore.api.KeyPermission;
 import io.metastore.api.KeyPermission.Access;
 import io.metastore.api.Keys;
@@ -19,6 +20,7 @@ import picocli.CommandLine.Parameters;
 /** Command {@code metastore role}. */
 @Command(name = "role", description = "Manage roles and their permissions.")
 final class RoleCommand extends ClientCommand {
+  private static final String OPERATIONS = "snapshot, top, compact, defragment or hash";
   private static final Map<Access, String> ACCESS =
       Map.of(Access.READ, "read", Access.WRITE, "write", Access.READ_WRITE, "readwrite");
 
@@ -30,10 +32,17 @@ final class RoleCommand extends ClientCommand {
                 .map(role -> new OutputRow().with("role", role)));
   }
 
-  @Command(name = "get", description = "List the permissions of a role.")
+  @Command(name = "get", description = "List the permissions and the operations of a role.")
   int get(@Parameters(paramLabel = "<role>") String role) throws IOException {
     return listing(
-        store -> store.admin().access().permissionsOf(role).stream().map(RoleCommand::row));
+        store ->
+            Stream.concat(
+                store.admin().access().permissionsOf(role).stream().map(RoleCommand::row),
+                store.admin().access().operationsOf(role).stream().map(RoleCommand::row)));
+  }
+
+  private static OutputRow row(ClusterOperation operation) {
+    return keys(new OutputRow().with("access", operation.text()), "operation", null, null);
   }
 
   private static OutputRow row(KeyPermission permission) {
@@ -49,7 +58,8 @@ final class RoleCommand extends ClientCommand {
     };
   }
 
-  private static OutputRow keys(OutputRow row, String type, Bytes key, @Nullable Bytes end) {
+  private static OutputRow keys(
+      OutputRow row, String type, @Nullable Bytes key, @Nullable Bytes end) {
     return row.with("type", type).with("key", key).with("end", end);
   }
 
@@ -111,6 +121,51 @@ final class RoleCommand extends ClientCommand {
     return change(
         store -> store.admin().access().revokePermission(role, extent.of(key)),
         "Revoked the permission of " + role + ".");
+  }
+
+  @Command(name = "allow", description = "Let a role run an operation that otherwise needs root.")
+  int allow(
+      @Parameters(paramLabel = "<role>") String role,
+      @Parameters(paramLabel = "<operation>", description = OPERATIONS) String text)
+      throws IOException {
+    ClusterOperation operation = operation(text);
+    return change(
+        store -> {
+          store.admin().access().allowOperation(role, operation);
+          out().note(reach(operation));
+        },
+        "Allowed " + text + " to " + role + ".");
+  }
+
+  /** Returns what an operation gives beyond the role's own keys. */
+  private static String reach(ClusterOperation operation) {
+    return switch (operation) {
+      case SNAPSHOT ->
+          "A snapshot has all keys and values, and the hashes of all passwords. Its holder can"
+              + " guess at a weak password of root without any limit.";
+      case TOP ->
+          "`metastore top --callers` shows the users and addresses of all clients, and the names"
+              + " of their keys.";
+      case COMPACT -> "A compaction discards the history of all keys, also those of other roles.";
+      case DEFRAGMENT -> "A defragmentation takes much of a disk's time from all clients.";
+      case HASH -> "The checksums cover all keys, and can reveal short values of other roles.";
+    };
+  }
+
+  @Command(name = "disallow", description = "Take an operation from a role.")
+  int disallow(
+      @Parameters(paramLabel = "<role>") String role,
+      @Parameters(paramLabel = "<operation>", description = OPERATIONS) String text)
+      throws IOException {
+    ClusterOperation operation = operation(text);
+    return change(
+        store -> store.admin().access().disallowOperation(role, operation),
+        "Took " + text + " from " + role + ".");
+  }
+
+  private static ClusterOperation operation(String text) {
+    return ClusterOperation.ofText(text)
+        .orElseThrow(() -> CommandFailure.usage(text + ": must be " + OPERATIONS));
   }
 
   /** Flags for the keys of a permission. */

@@ -1,6 +1,7 @@
 package io.metastore.tools.command;
 
 import io.metastore.api.Bytes;
+import io.metastore.api.ClusterOperation;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.Range;
@@ -77,6 +78,13 @@ final class TopCommand extends ClientCommand {
   @Override
   public Integer call() throws IOException {
     return callers || by != null ? locally(this::showCallers) : connected(this::show);
+  }
+
+  @Override
+  String permission() {
+    return callers || by != null
+        ? Remedies.operation(ClusterOperation.TOP)
+        : "name a prefix that you may read, " + Remedies.keys("read", syntax.prefix(prefix), true);
   }
 
   private long checkedIntervalNanos() {

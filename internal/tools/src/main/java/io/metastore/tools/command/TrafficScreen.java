@@ -59,6 +59,10 @@ final class TrafficScreen {
     for (TrafficReport.Missing missing : report.getMissingList()) {
       out.line("Missing: member " + missing.getMember() + " " + missing.getReason());
     }
+    table(
+        report.getUsersList(),
+        OTHERS_SHOWN,
+        row -> activity(new OutputRow().with("user", row.getUser()), row));
     table(report.getCallersList(), CALLERS_SHOWN, row -> activity(caller("caller", row), row));
     table(report.getHostsList(), OTHERS_SHOWN, row -> activity(host("host", row), row));
     table(

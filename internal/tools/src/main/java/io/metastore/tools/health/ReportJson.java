@@ -35,6 +35,7 @@ public final class ReportJson {
         report.getMissingList().stream().map(one -> missing(one.getMember(), one.getReason()));
     return new OutputRow()
         .with("total", row(report.getTotal()))
+        .with("users", rows.apply(report.getUsersList()))
         .with("callers", rows.apply(report.getCallersList()))
         .with("hosts", rows.apply(report.getHostsList()))
         .with("prefixes", rows.apply(report.getPrefixesList()))
@@ -49,6 +50,8 @@ public final class ReportJson {
           .with("user", row.getUser())
           .with("program", row.getProgram())
           .with("members", row.getMembersList());
+    } else if (!row.getUser().isEmpty()) {
+      json.with("user", row.getUser()).with("members", row.getMembersList());
     }
     boolean watch = row.getWatches() > 0;
     return json.with("call", row.getCall().isEmpty() ? null : row.getCall())

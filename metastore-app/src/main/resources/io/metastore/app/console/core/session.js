@@ -12,6 +12,7 @@ import { createContext, useContext } from './preact.js';
  * @property {boolean} authentication
  * @property {string} user
  * @property {boolean} admin
+ * @property {string[]} operations
  * @property {string[]} roles
  * @property {Interval[]} readable
  * @property {Interval[]} writable

@@ -14,7 +14,7 @@ import { Users } from './users.js';
 /** @import {Interval} from '../core/session.js' */
 
 function OwnAccess() {
-  const { user, roles, readable, writable } = useApp().session;
+  const { user, roles, operations, readable, writable } = useApp().session;
   const keys = (/** @type {Interval[]} */ intervals) =>
     intervals.length ? intervals.map((each) => html`<div><${Keys} of=${each} /></div>`) : 'nothing';
   const facts = [
@@ -22,6 +22,7 @@ function OwnAccess() {
     ['Roles', roles.length ? html`<${Name} of=${fromText(roles.join(', '))} />` : 'none'],
     ['May read', keys(readable)],
     ['May write', keys(writable)],
+    ['Operations', operations.join(', ') || 'none'],
   ];
   return html`
     <${Card} title="Your permissions">

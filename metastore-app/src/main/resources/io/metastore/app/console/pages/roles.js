@@ -11,11 +11,43 @@ import { Keys, Name } from '../parts/text.js';
 
 /** @import {Bytes} from '../core/bytes.js' */
 /** @typedef {{access: string, key: Bytes, range_end: Bytes}} Permission */
-/** @typedef {{name: Bytes, permissions: Permission[]}} Role */
+/** @typedef {{name: Bytes, permissions: Permission[], operations: string[]}} Role */
 /** @typedef {Record<string, string>} Form */
 
 /** @type {Record<string, string>} */
 const ACCESS = { read: 'read', readwrite: 'read and write', write: 'write' };
+
+/** What each operation gives its users. @type {Record<string, string>} */
+const OPERATIONS = {
+  snapshot: 'Save snapshots, which have all keys and values, and the hashes of all passwords.',
+  top: 'See the users and addresses of all clients, and the names of their keys.',
+  compact: 'Discard the history of all keys.',
+  defragment: 'Rewrite the files of a member, which takes much of its disk’s time.',
+  hash: 'Read checksums of all keys, which can reveal short values.',
+};
+
+/** @param {{role: Role, operation: string}} props */
+const Allowed = ({ role, operation }) => html`
+  <div class="actions">
+    <span class="badge">operation</span><span>${operation}</span>
+    <${Change} quiet button="Disallow…" title="Take an operation from ${label(role.name)}" confirm="Disallow"
+      change=${() => post(address('roles/', role.name), { disallow: operation })}>
+      <p>The role loses the operation ${operation} at once.</p>
+    <//>
+  </div>
+`;
+
+/** @param {{role: Role}} props */
+const Allow = ({ role }) => html`
+  <${Change} quiet button="Allow…" title="Allow an operation to ${label(role.name)}" confirm="Allow"
+    change=${(/** @type {Form} */ form) => post(address('roles/', role.name), { allow: form.operation })}>
+    ${Object.entries(OPERATIONS).map(([value, text]) => html`
+      <label class="check">
+        <input name="operation" type="radio" value=${value} required /><span><strong>${value}</strong>: ${text}</span>
+      </label>
+    `)}
+  <//>
+`;
 
 /** @param {{role: Role, permission: Permission}} props */
 function Granted({ role, permission: { access, key, range_end: rangeEnd } }) {
@@ -50,7 +82,8 @@ function RoleRow({ role }) {
           : role.permissions.map((each) => html`
               <${Granted} key=${JSON.stringify(each)} role=${role} permission=${each} />
             `)}
-        ${!isRoot && role.permissions.length === 0 && html`<span class="muted">none</span>`}
+        ${role.operations.map((each) => html`<${Allowed} key=${each} role=${role} operation=${each} />`)}
+        ${!isRoot && role.permissions.length + role.operations.length === 0 && html`<span class="muted">none</span>`}
       </td>
       <td>
         <div class="actions">
@@ -62,6 +95,7 @@ function RoleRow({ role }) {
               ${Object.entries(ACCESS).map(([value, text]) => html`<option value=${value}>${text}</option>`)}
             </select></label>
           <//>`}
+          ${!isRoot && html`<${Allow} role=${role} />`}
           ${!(isRoot && authentication) &&
           html`<${Change} quiet danger button="Delete…" title="Delete the role ${name}" confirm="Delete"
             change=${() => remove(url)}><p>All its users lose its permissions at once.</p><//>`}

@@ -16,7 +16,7 @@ import { Name } from '../parts/text.js';
 /** @typedef {'requests' | 'bytes' | 'millis'} Measure */
 /** @typedef {{address: string, user: string, program: string, members: string[]}} Caller */
 /** @typedef {Caller & Record<Measure, number> & {call: string, key?: Bytes, watches: number}} Row */
-/** @typedef {Record<'callers' | 'hosts' | 'prefixes' | 'watches', Row[]>} Lists */
+/** @typedef {Record<'users' | 'callers' | 'hosts' | 'prefixes' | 'watches', Row[]>} Lists */
 /** @typedef {Lists & {total: Row, missing: {member: string, reason: string}[]}} Report */
 
 const REFRESH_MILLIS = 2000;
@@ -58,9 +58,15 @@ const costs = ({ requests, bytes, millis }) =>
   [short(requests), size(bytes), number(Math.round(millis))].map((text) => html`<td class="number">${text}</td>`);
 
 /** @param {Row} row */
-const caller = (row) => html`
-  ${who(row)}<td class="grow">${REPORTS[row.call] ?? row.call} ${row.key !== undefined && keys(row.key)}</td>${costs(row)}
+const activity = (row) => html`
+  <td class="grow">${REPORTS[row.call] ?? row.call} ${row.key !== undefined && keys(row.key)}</td>${costs(row)}
 `;
+
+/** @param {Row} row */
+const caller = (row) => html`${who(row)}${activity(row)}`;
+
+/** @param {Row} row */
+const userTotal = (row) => html`<td class="tight">${name(row.user)}</td>${activity(row)}`;
 
 /** @param {Row} row */
 const prefix = (row) => html`<td class="grow">${keys(row.key ?? '')}</td>${costs(row)}`;
@@ -94,7 +100,7 @@ function Traffic({ by }) {
   const sorted = (/** @type {Row[]} */ rows) => (measure ? [...rows].sort((a, b) => b[measure] - a[measure]) : rows);
   /** @param {AbortSignal} signal @returns {Promise<Report>} */
   const read = (signal) => get('../top', signal);
-  return loaded(useLoad(read, [], useTick(REFRESH_MILLIS)), ({ total, missing, callers, hosts, prefixes, watches }) => html`
+  return loaded(useLoad(read, [], useTick(REFRESH_MILLIS)), ({ total, missing, users, callers, hosts, prefixes, watches }) => html`
     ${missing.map(({ member, reason }) => html`
       <${Notice} tone="warning" title="Member ${member} ${reason}">Its clients are missing here.<//>
     `)}
@@ -103,6 +109,8 @@ function Traffic({ by }) {
       Figures are estimates. “ms/s” is the work that the requests cause, without their waits.
     </div>
     <${Tabs} tabs=${tabs} />
+    ${users.length > 0 &&
+    html`<${Busiest} title="Users" columns=${['User', 'Mostly', ...COSTS]} rows=${sorted(users)} cells=${userTotal} />`}
     <${Busiest} title="Callers" columns=${['Caller', 'Mostly', ...COSTS]} rows=${sorted(callers)} cells=${caller} />
     <${Busiest} title="Hosts" columns=${['Host', 'Mostly', ...COSTS]} rows=${sorted(hosts)} cells=${caller} />
     <${Busiest} title="Prefixes" columns=${['Prefix', ...COSTS]} rows=${sorted(prefixes)} cells=${prefix} />
@@ -113,7 +121,9 @@ function Traffic({ by }) {
 /** @param {{place: {by?: string}}} props */
 export const TopPage = ({ place }) => html`
   <h1>Top</h1>
-  ${useApp().session.admin
+  ${useApp().session.operations.includes('top')
     ? html`<${Traffic} by=${place.by} />`
-    : html`<${Empty} icon="lock" title="This page needs the role root">It shows the addresses and keys of all clients.<//>`}
+    : html`<${Empty} icon="lock" title="This page needs the operation top">
+        It shows the addresses and keys of all clients. An administrator can allow it to one of your roles.
+      <//>`}
 `;

@@ -1,4 +1,4 @@
-package io.metastore.app.rest;
+package io.metastore.protocol.history;
 
 import io.metastore.api.Bytes;
 import io.metastore.api.KeyValue;
@@ -7,11 +7,11 @@ import io.metastore.api.Metastore;
 import io.metastore.api.Range;
 import io.metastore.api.RangeResult;
 import io.metastore.core.message.KeyInterval;
-import io.metastore.protocol.history.KeyTree;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -26,11 +26,11 @@ import java.util.stream.Stream;
  *
  * @param parts ranges in key order, which do not overlap
  */
-record ReadableKeys(List<Keys> parts, long revision) {
+public record ReadableKeys(List<Keys> parts, long revision) {
   private static final Bytes ZERO = Bytes.copyOf(new byte[] {0});
 
   /** Returns the parts of sorted intervals that lie within a prefix. */
-  static List<Keys> within(List<KeyInterval> intervals, Bytes prefix) {
+  public static List<Keys> within(List<KeyInterval> intervals, Bytes prefix) {
     Keys wanted = Keys.prefix(prefix);
     List<Keys> parts = new ArrayList<>();
     for (KeyInterval interval : intervals) {
@@ -52,7 +52,7 @@ record ReadableKeys(List<Keys> parts, long revision) {
   }
 
   /** Returns the smallest key that a range may have. */
-  static Bytes first(Keys keys) {
+  public static Bytes first(Keys keys) {
     return switch (keys) {
       case Keys.One one -> one.key();
       case Keys.Between between -> between.from();
@@ -61,7 +61,7 @@ record ReadableKeys(List<Keys> parts, long revision) {
   }
 
   /** Returns those of the keys that begin with a longer prefix. */
-  ReadableKeys below(Bytes prefix) {
+  public ReadableKeys below(Bytes prefix) {
     return between(prefix, end(Keys.prefix(prefix)));
   }
 
@@ -71,7 +71,7 @@ record ReadableKeys(List<Keys> parts, long revision) {
   }
 
   /** Returns those of the keys that are greater than a key; all if it is empty. */
-  ReadableKeys after(Bytes key) {
+  public ReadableKeys after(Bytes key) {
     return between(key.concat(ZERO), Bytes.EMPTY);
   }
 
@@ -82,22 +82,37 @@ record ReadableKeys(List<Keys> parts, long revision) {
   }
 
   /** Returns a page of the children of a prefix, as if the store had only these keys. */
-  KeyTree tree(CallerStore store, Bytes prefix, Bytes from, int limit) {
-    return KeyTree.readBy(range -> read(store, range), prefix, from, revision, limit);
+  public KeyTree tree(Function<Range, RangeResult> reader, Bytes prefix, Bytes from, int limit) {
+    return KeyTree.readBy(range -> read(reader, range), prefix, from, revision, limit);
   }
 
   /** Reads the parts of a range with a limit, and joins the results. */
-  private RangeResult read(CallerStore store, Range range) {
+  private RangeResult read(Function<Range, RangeResult> reader, Range range) {
     List<KeyValue> entries = new ArrayList<>();
     long count = 0;
     for (Keys part : between(first(range.keys()), end(range.keys())).parts) {
-      // A linearizable read has found the revision on this member, so no further barrier is needed.
-      RangeResult found = store.typed().range(range.keys(part).at(revision).serializable());
-      found.entries().stream().limit(range.limit() - entries.size()).forEach(entries::add);
+      long left = range.limit() - entries.size();
+      Range own = range.keys(part).at(revision);
+      RangeResult found = reader.apply(left == 0 ? own.countOnly() : own.limit(left));
+      entries.addAll(found.entries());
       count += found.count();
     }
-    entries.forEach(entry -> store.keep(entry.key()));
     return new RangeResult(revision, entries, count > entries.size(), count);
+  }
+
+  /** Returns true if these are all keys with a prefix. */
+  public boolean isAllOf(Bytes prefix) {
+    Keys all = Keys.prefix(prefix);
+    return parts.size() == 1
+        && first(parts.getFirst()).equals(first(all))
+        && end(parts.getFirst()).equals(end(all));
+  }
+
+  /** Returns the number of the keys. */
+  public long count(Metastore store) {
+    return parts.stream()
+        .mapToLong(part -> store.range(Range.of(part).countOnly().at(revision)).count())
+        .sum();
   }
 
   /**
@@ -106,7 +121,7 @@ record ReadableKeys(List<Keys> parts, long revision) {
    * @param options adds to the read of each part, such as {@link Range#keysOnly}
    * @return false if the visitor has ended the scan
    */
-  boolean scan(Metastore store, UnaryOperator<Range> options, Predicate<KeyValue> visitor) {
+  public boolean scan(Metastore store, UnaryOperator<Range> options, Predicate<KeyValue> visitor) {
     for (Keys part : parts) {
       try (Stream<KeyValue> entries = store.stream(options.apply(Range.of(part).at(revision)))) {
         for (Iterator<KeyValue> each = entries.iterator(); each.hasNext(); ) {

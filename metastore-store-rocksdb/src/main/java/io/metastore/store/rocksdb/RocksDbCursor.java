@@ -54,6 +54,8 @@ final class RocksDbCursor implements Cursor {
   private final KeyRange range;
   private final Function<ReadOptions, NativeScan> scans;
   private final boolean forward;
+  // Short keys and values pass through this, because native code is slow at creating arrays.
+  private final byte[] buffer = new byte[256];
   private NativeScan scan;
   private long valueBytesSeen;
   private boolean isLong;
@@ -196,7 +198,7 @@ final class RocksDbCursor implements Cursor {
   @Override
   public byte[] key() {
     checkAtEntry();
-    byte[] known = key == null ? read(RocksIterator::key) : key;
+    byte[] known = key == null ? read(this::copyKey) : key;
     key = known;
     return known;
   }
@@ -206,7 +208,7 @@ final class RocksDbCursor implements Cursor {
     checkAtEntry();
     byte[] known = value;
     if (known == null) {
-      known = read(RocksIterator::value);
+      known = read(this::copyValue);
       value = known;
       note(known.length);
     }
@@ -235,6 +237,16 @@ final class RocksDbCursor implements Cursor {
       var unused = valuePrefix(1);
     }
     return valueLength;
+  }
+
+  private byte[] copyKey(RocksIterator iterator) {
+    int length = iterator.key(buffer);
+    return length <= buffer.length ? Arrays.copyOf(buffer, length) : iterator.key();
+  }
+
+  private byte[] copyValue(RocksIterator iterator) {
+    int length = iterator.value(buffer);
+    return length <= buffer.length ? Arrays.copyOf(buffer, length) : iterator.value();
   }
 
   private void note(int valueBytes) {

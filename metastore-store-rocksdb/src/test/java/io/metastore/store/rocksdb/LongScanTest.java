@@ -15,8 +15,10 @@ import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -26,6 +28,27 @@ final class LongScanTest {
   private static final int KEYS = 8 * RocksDbCursor.LONG_SCAN_BYTES / VALUE_BYTES;
 
   @TempDir Path directory;
+
+  @Test
+  void keysAndValuesOfEachLengthAreWhole() {
+    byte[] bytes = new byte[600];
+    new SplittableRandom(1).nextBytes(bytes);
+    WriteBatch puts = new WriteBatch();
+    for (int length = 0; length <= bytes.length; length++) {
+      puts.put(Keyspace.CURRENT, Arrays.copyOf(bytes, length), Arrays.copyOf(bytes, length));
+    }
+    try (StorageEngine engine = open()) {
+      engine.commit(puts);
+      try (StorageView view = engine.view();
+          Cursor cursor = view.scan(Keyspace.CURRENT, KeyRange.all(), ScanDirection.FORWARD)) {
+        for (int length = 0; length <= bytes.length; length++) {
+          assertTrue(cursor.next());
+          assertArrayEquals(Arrays.copyOf(bytes, length), cursor.key());
+          assertArrayEquals(Arrays.copyOf(bytes, length), cursor.value());
+        }
+      }
+    }
+  }
 
   @ParameterizedTest
   @EnumSource(ScanDirection.class)

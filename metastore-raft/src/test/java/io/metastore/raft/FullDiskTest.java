@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.metastore.api.file.FileTrees;
+import io.metastore.core.value.PackedValue;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
 import io.metastore.testkit.ShortJvm;
@@ -37,7 +38,7 @@ final class FullDiskTest {
   /** Value that does not compress, and so gets a row of its own in a blob file. */
   private static final String LARGE =
       new Random(0)
-          .ints(4000, '0', 'z')
+          .ints(PackedValue.LENGTH_MIN, '0', 'z')
           .mapToObj(Character::toString)
           .collect(Collectors.joining());
 

@@ -26,6 +26,7 @@ import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.reply.ReplyReader;
 import io.metastore.core.task.ThreadPool;
+import io.metastore.core.value.PackedValue;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class SlowDiskTest {
   private static final int KEYS = 40;
   private static final long LEASE = 7;
-  private static final String LARGE = "x".repeat(4000);
+  private static final String LARGE = "x".repeat(PackedValue.LENGTH_MIN);
 
   @TempDir Path directory;
   private StoreRig rig;

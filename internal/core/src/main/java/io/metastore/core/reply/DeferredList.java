@@ -35,7 +35,10 @@ final class DeferredList {
   /** A piece ends with the record that reaches this size. */
   static final int PIECE_BYTES = 256 << 10;
 
-  /** A step that keeps nothing needs no memory, so it is longer than a piece. */
+  /**
+   * Length of a step of the first pass that keeps nothing, or that has separate values. Those are
+   * loaded faster if there are many, and have room in the place, whose transfer has not begun.
+   */
   private static final int STEP_BYTES = 2 << 20;
 
   /** Longer lists are not kept: the garbage collector would copy them again and again. */
@@ -78,20 +81,21 @@ final class DeferredList {
 
   /** Takes one step of the first pass. Returns true if that was the last step. */
   boolean measure() {
-    List<LazyKeyValue> piece = new ArrayList<>();
+    List<LazyKeyValue> step = new ArrayList<>();
     long size =
         read(
+            STEP_BYTES,
             keeping ? PIECE_BYTES : STEP_BYTES,
             kv -> {
               records++;
               largestRecordBytes = Math.max(largestRecordBytes, kv.serializedSize());
               lastKey = kv.key();
               if (keeping) {
-                piece.add(kv);
+                step.add(kv);
               }
             });
-    if (!piece.isEmpty()) {
-      keep(piece, size);
+    if (!step.isEmpty()) {
+      keep(step, size);
     }
     bytes += size;
     if (scan == null && keeping) {
@@ -100,11 +104,21 @@ final class DeferredList {
     return scan == null;
   }
 
-  /** Keeps a piece, or gives up all pieces if this one does not fit. */
-  private void keep(List<LazyKeyValue> piece, long size) {
+  /** Keeps the records of a step, or gives up all pieces if they do not fit. */
+  private void keep(List<LazyKeyValue> step, long size) {
     keeping = bytes + size <= KEPT_BYTES_MAX && reply.reserve(size, Use.PART_OF_LARGE_REPLY);
     if (keeping) {
-      kept.add(encode(piece, size));
+      List<KeyValue> loaded = load(step);
+      int from = 0;
+      long pieceBytes = 0;
+      for (int to = 1; to <= loaded.size(); to++) {
+        pieceBytes += CodedOutputStream.computeMessageSize(field, loaded.get(to - 1));
+        if (pieceBytes >= PIECE_BYTES || to == loaded.size()) {
+          kept.add(encode(loaded.subList(from, to), pieceBytes));
+          from = to;
+          pieceBytes = 0;
+        }
+      }
     } else {
       kept.clear();
       reply.release(bytes);
@@ -124,25 +138,36 @@ final class DeferredList {
       return piece;
     }
     List<LazyKeyValue> piece = new ArrayList<>();
-    long size = read(PIECE_BYTES, piece::add);
-    byte[] encoded = encode(piece, size);
+    long size = read(PIECE_BYTES, PIECE_BYTES, piece::add);
+    byte[] encoded = encode(load(piece), size);
     if (scan == null) {
       closeView();
     }
     return encoded;
   }
 
-  /** Reads records until they reach a size, or the pass ends. Returns their encoded size. */
-  private long read(int bytesWanted, Consumer<LazyKeyValue> consumer) {
+  private List<KeyValue> load(List<LazyKeyValue> entries) {
+    return ValueLoader.load(Objects.requireNonNull(view, "view"), entries);
+  }
+
+  /**
+   * Reads records until they reach a size, or the pass ends. Returns their encoded size.
+   *
+   * @param completeBytesWanted the same limit for the records that are in memory with their values
+   */
+  private long read(int bytesWanted, int completeBytesWanted, Consumer<LazyKeyValue> consumer) {
     if (scan == null) {
       scan = RangeScan.open(Objects.requireNonNull(view, "view"), request, sortBytesMax);
     }
     long size = 0;
+    long completeBytes = 0;
     for (LazyKeyValue kv = scan.next(); kv != null; kv = scan.next()) {
       consumer.accept(kv);
       int entryBytes = kv.serializedSize();
-      size += CodedOutputStream.computeUInt32Size(field, entryBytes) + entryBytes;
-      if (size >= bytesWanted) {
+      int fieldBytes = CodedOutputStream.computeUInt32Size(field, entryBytes) + entryBytes;
+      size += fieldBytes;
+      completeBytes += kv.isComplete() ? fieldBytes : 0;
+      if (size >= bytesWanted || completeBytes >= completeBytesWanted) {
         return size;
       }
     }
@@ -152,11 +177,11 @@ final class DeferredList {
     return size;
   }
 
-  private byte[] encode(List<LazyKeyValue> piece, long size) {
+  private byte[] encode(List<KeyValue> piece, long size) {
     byte[] encoded = new byte[Math.toIntExact(size)];
     CodedOutputStream out = CodedOutputStream.newInstance(encoded);
     try {
-      for (KeyValue kv : ValueLoader.load(Objects.requireNonNull(view, "view"), piece)) {
+      for (KeyValue kv : piece) {
         out.writeMessage(field, kv);
       }
     } catch (IOException e) {

@@ -132,7 +132,9 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
     }
     largestRecordBytes = Math.max(largestRecordBytes, next.serializedSize());
     int read = taken.size();
+    // Separate values are not loaded yet, and cost fewer copies in pieces than in the message.
     if (read > 0
+        && taken.stream().allMatch(LazyKeyValue::isComplete)
         && canContinue(request)
         && held.reserve(next.key().size(), Use.PART_OF_LARGE_REPLY)) {
       response.addAllKvs(ValueLoader.load(state, taken)).setCount(read);

@@ -18,6 +18,7 @@ import io.metastore.core.message.Proposal;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.TxnRequest;
+import io.metastore.core.value.PackedValue;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -107,7 +108,7 @@ final class PurgeModelTest {
   }
 
   private static String value(String prefix, Random random) {
-    return (prefix + random.nextInt(100)).repeat(random.nextBoolean() ? 1 : 2000);
+    return (prefix + random.nextInt(100)).repeat(random.nextBoolean() ? 1 : PackedValue.LENGTH_MIN);
   }
 
   private static String key(Random random) {

@@ -35,9 +35,9 @@ final class RandomOperations {
           "v1",
           "v2",
           "v3",
-          "v4".repeat(1600),
+          "v4".repeat(2500),
           new Random(0)
-              .ints(3200, 'a', 'z')
+              .ints(5000, 'a', 'z')
               .mapToObj(Character::toString)
               .collect(Collectors.joining()));
 

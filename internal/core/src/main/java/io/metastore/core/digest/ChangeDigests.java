@@ -32,7 +32,8 @@ public final class ChangeDigests {
 
   /**
    * Keyspaces with equal writes on all members. META and LOG also depend on how many entries a
-   * member applies at once; what LOG says follows from the others.
+   * member applies at once; what LOG says follows from the others. The bytes in VALUES may differ
+   * between releases, but headers have their checksums.
    */
   static final List<Keyspace> COMPARED =
       List.of(

@@ -8,6 +8,8 @@
  *   an older one             CURRENT and VERSIONS       a merge of two scans
  * </pre>
  *
+ * <p>A separate value costs one more get, when the reply is known to have room for it.
+ *
  * <p>A page costs its own keys: the rest of its range is counted by {@code core.count}.
  *
  * <p>Everything here reads a view that the caller holds, and runs on any thread. A long range takes

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
 import io.metastore.api.Bytes;
 import io.metastore.api.Delete;
 import io.metastore.api.KeyValue;
@@ -18,6 +21,8 @@ import io.metastore.app.Command;
 import io.metastore.app.cli.ClientCall.Ended;
 import io.metastore.app.cluster.SmallDisk;
 import io.metastore.app.differential.OurNode;
+import io.metastore.app.grpc.stub.QuotasGrpc;
+import io.metastore.core.message.QuotaSetRequest;
 import io.metastore.protocol.history.BatchedWrites;
 import io.metastore.protocol.history.BatchedWrites.Write;
 import io.metastore.testkit.Await;
@@ -119,6 +124,17 @@ final class RestoreFromIT {
       return revision;
     }
 
+    void limitKeys(String prefix, long keys) {
+      ManagedChannel channel =
+          NettyChannelBuilder.forAddress(node.address()).usePlaintext().build();
+      try {
+        var quota = QuotaSetRequest.newBuilder().setPrefix(ByteString.copyFromUtf8(prefix));
+        var unused = QuotasGrpc.newBlockingStub(channel).set(quota.setKeysMax(keys).build());
+      } finally {
+        channel.shutdownNow();
+      }
+    }
+
     void awaitArchived(long revision) {
       Await.until(
           "the archive has revision " + revision,
@@ -163,7 +179,12 @@ final class RestoreFromIT {
     Map<Long, Instant> times = new HashMap<>();
     for (int i = 0; i < 60; i++) {
       String key = List.of("/a/", "/a/", "/a", "/a0").get(random.nextInt(4)) + random.nextInt(5);
-      Bytes value = random(random, random.nextInt(5) == 0 ? 300_000 : 10);
+      Bytes value =
+          switch (random.nextInt(4)) {
+            case 0 -> random(random, 300_000);
+            case 1 -> Bytes.of(("easy to compress " + i).repeat(20_000));
+            default -> random(random, 10);
+          };
       long revision =
           random.nextInt(4) == 0 && member.store.get(key).isPresent()
               ? member.store.delete(Delete.of(key)).revision()
@@ -337,6 +358,23 @@ final class RestoreFromIT {
     assertTrue(member.restore("-y -p /a/", file).ok().contains("(171 created, 1 updated, 0"));
     assertEquals(values, member.values("/a/"));
     assertEquals("There is nothing to restore.\n", member.restore("-p /a/", file).ok());
+  }
+
+  @Test
+  void aQuotaStopsTheRestoreAndASecondRunFinishesIt() throws Exception {
+    Member member = new Member("own", "memory", Map.of());
+    member.fill("/a/", 300);
+    Map<Bytes, Bytes> values = member.values("/a/");
+    Path file = member.save("metastore");
+    long base = member.lose("/a/");
+    member.limitKeys("/a/", 200);
+
+    Ended stopped = member.restore("-y -p /a/", file);
+    stopped.failed(ExitCodes.FAILED, "quota exceeded");
+    stopped.failed(ExitCodes.FAILED, "128 of 300 keys are written. --rev " + base + " without");
+    member.limitKeys("/a/", 300);
+    assertTrue(member.restore("-y -p /a/", file).ok().contains("Restored 172 keys"));
+    assertEquals(values, member.values("/a/"));
   }
 
   private void assertTheCopyIsPrivate() {

@@ -10,7 +10,7 @@ import java.util.SequencedMap;
 import java.util.function.Consumer;
 
 /**
- * Operations on a cluster: members, leadership, snapshots, alarms, users and roles. {@link
+ * Operations on a cluster: members, leadership, snapshots, alarms, quotas, users and roles. {@link
  * Metastore#admin()} returns it. The methods work on any member, in this JVM or on servers,
  * MetaStore's or etcd's.
  *
@@ -116,6 +116,42 @@ public interface Administration {
    * Disarms an alarm. Returns false if it was not raised, or no longer when the call was retried.
    */
   boolean disarm(Alarm alarm);
+
+  /**
+   * Sets the quota of a prefix, or replaces both of its limits. A put that would exceed a limit
+   * then throws a {@link RefusedException} with {@link ErrorCode#QUOTA_EXCEEDED}, and its whole
+   * transaction has no effect. A key counts for every quota whose prefix it has. A limit may be
+   * below the present use. Repeating the call is harmless.
+   *
+   * @return the quota with its use, whose count may not be {@linkplain QuotaUse#complete complete}
+   * @throws RefusedException with {@link ErrorCode#QUOTA_INVALID} if the quota has no limit, its
+   *     prefix has more than 256 bytes, or the cluster has 2000 other quotas; with {@link
+   *     ErrorCode#NOT_CAPABLE} on etcd's servers, and below the {@linkplain #clusterVersion cluster
+   *     version} 8
+   */
+  QuotaUse setQuota(PrefixQuota quota);
+
+  /**
+   * Returns the quotas in the order of their prefixes, with every write that was acknowledged
+   * before the call. A user gets the quotas under which it may read or write a key.
+   *
+   * @throws RefusedException with {@link ErrorCode#NOT_CAPABLE} from servers that have no quotas,
+   *     such as etcd's
+   */
+  List<QuotaUse> quotas();
+
+  /**
+   * Removes the quota of exactly this prefix. Returns false if it had none, or no longer when the
+   * call was retried.
+   *
+   * @throws RefusedException with {@link ErrorCode#NOT_CAPABLE}, like {@link #setQuota}
+   */
+  boolean removeQuota(Bytes prefix);
+
+  /** Removes the quota of exactly this prefix, like {@link #removeQuota(Bytes)}. */
+  default boolean removeQuota(String prefix) {
+    return removeQuota(Bytes.of(prefix));
+  }
 
   /**
    * Saves a snapshot with every write that was acknowledged before the call. The file gets its name

@@ -103,7 +103,9 @@ public interface Metastore extends AutoCloseable {
    *
    * @throws RefusedException with {@link ErrorCode#LEASE_NOT_FOUND} if the lease does not exist,
    *     with {@link ErrorCode#KEY_NOT_FOUND} if the put keeps the value or lease of a key that does
-   *     not exist, with {@link ErrorCode#NO_SPACE} if the store has reached its quota
+   *     not exist, with {@link ErrorCode#NO_SPACE} if the store is full, with {@link
+   *     ErrorCode#QUOTA_EXCEEDED} if the put would exceed the {@linkplain PrefixQuota quota of a
+   *     prefix}
    */
   PutResult put(Put put);
 
@@ -280,7 +282,8 @@ public interface Metastore extends AutoCloseable {
   void close();
 
   /**
-   * Returns the operations on the cluster: members, leadership, snapshots, alarms, users and roles.
+   * Returns the operations on the cluster: members, leadership, snapshots, alarms, quotas, users
+   * and roles.
    */
   Administration admin();
 

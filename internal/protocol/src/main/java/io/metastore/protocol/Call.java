@@ -61,6 +61,7 @@ import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.message.UpgradeRequest;
 import io.metastore.core.message.UpgradeStatus;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -260,6 +261,7 @@ public final class Call<Q extends Message, R extends Message> {
 
   /** Returns true if the API promises {@code NOT_CAPABLE} from a server that lacks the method. */
   public boolean isOptional() {
-    return this == ROLE_SET_OPERATION || this == ORIGINS || this == REVISION_AT;
+    return List.of(ROLE_SET_OPERATION, ORIGINS, REVISION_AT, QUOTA_SET, QUOTA_REMOVE, QUOTAS)
+        .contains(this);
   }
 }

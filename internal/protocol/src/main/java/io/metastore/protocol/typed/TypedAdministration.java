@@ -3,8 +3,11 @@ package io.metastore.protocol.typed;
 import io.metastore.api.AccessControl;
 import io.metastore.api.Administration;
 import io.metastore.api.Alarm;
+import io.metastore.api.Bytes;
 import io.metastore.api.ClusterMember;
 import io.metastore.api.LeaderChange;
+import io.metastore.api.PrefixQuota;
+import io.metastore.api.QuotaUse;
 import io.metastore.api.StatusReport;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
@@ -268,6 +271,21 @@ record TypedAdministration(BlockingCalls calls, Supplier<List<URI>> endpoints, T
             .setAlarm(kind == Alarm.Kind.NO_SPACE ? AlarmType.NOSPACE : AlarmType.CORRUPT)
             .build();
     return calls.call(Call.ALARM, request).getAlarmsCount() > 0;
+  }
+
+  @Override
+  public QuotaUse setQuota(PrefixQuota quota) {
+    return new QuotaCalls(calls).set(Objects.requireNonNull(quota, "quota"));
+  }
+
+  @Override
+  public List<QuotaUse> quotas() {
+    return new QuotaCalls(calls).list();
+  }
+
+  @Override
+  public boolean removeQuota(Bytes prefix) {
+    return new QuotaCalls(calls).remove(PrefixQuota.of(prefix).prefix());
   }
 
   @Override

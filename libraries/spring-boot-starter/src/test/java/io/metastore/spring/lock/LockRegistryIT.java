@@ -8,8 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
+import io.metastore.api.PrefixQuota;
 import io.metastore.api.Range;
 import io.metastore.api.Txn;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.RefusedException;
 import io.metastore.junit.MetastoreTest;
 import io.metastore.junit.TestStore;
 import io.metastore.support.TestThread;
@@ -55,6 +58,16 @@ final class LockRegistryIT {
     return store.range(Range.of(Keys.prefix("/locks/" + name + "/"))).entries().stream()
         .map(entry -> entry.lease())
         .toList();
+  }
+
+  @Test
+  void aFullQuotaEndsTheWaitAtOnce() {
+    store.admin().setQuota(PrefixQuota.of("/limited/").withBytes(1));
+    FencedLock lock = new MetastoreLockRegistry(store, "/limited/", LONG).obtain("a");
+
+    Throwable cause = assertThrows(CannotAcquireLockException.class, lock::lock).getCause();
+
+    assertEquals(ErrorCode.QUOTA_EXCEEDED, assertInstanceOf(RefusedException.class, cause).code());
   }
 
   @Test

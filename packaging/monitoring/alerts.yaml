@@ -140,6 +140,22 @@ groups:
           summary: The store of {{ $labels.instance }} takes {{ $value | humanizePercentage }} of its quota.
           runbook_url: docs/monitoring.md#disk-running-full
 
+      - alert: MetastorePrefixRunningFull
+        expr: |
+          max by (job, namespace, prefix) (
+            (
+              metastore_quota_used_bytes / metastore_quota_limit_bytes > 0.8
+              or metastore_quota_used_keys / metastore_quota_limit_keys > 0.8
+            )
+            unless on (job, instance) metastore_server_is_replica == 1
+          )
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The prefix {{ $labels.prefix }} of {{ $labels.job }} uses {{ $value | humanizePercentage }} of its quota.
+          runbook_url: docs/monitoring.md#prefix-running-full
+
   - name: metastore-data
     rules:
       # The second line finds a difference from before the first scrape.

@@ -181,6 +181,33 @@ tests:
               summary: The store of n1 takes 90% of its quota.
               runbook_url: docs/monitoring.md#disk-running-full
 
+  - name: a prefix near either limit, once for all members, and whatever a replica says
+    interval: 1m
+    input_series:
+      - {series: 'metastore_quota_used_bytes{job="a", instance="n1", prefix="/big/"}', values: 70x9 90x10}
+      - {series: 'metastore_quota_limit_bytes{job="a", instance="n1", prefix="/big/"}', values: 100x20}
+      - {series: 'metastore_quota_used_bytes{job="a", instance="n2", prefix="/big/"}', values: 70x9 90x10}
+      - {series: 'metastore_quota_limit_bytes{job="a", instance="n2", prefix="/big/"}', values: 100x20}
+      - {series: 'metastore_quota_used_bytes{job="a", instance="n1", prefix="/many/"}', values: 5000x20}
+      - {series: 'metastore_quota_used_keys{job="a", instance="n1", prefix="/many/"}', values: 8x9 10x10}
+      - {series: 'metastore_quota_limit_keys{job="a", instance="n1", prefix="/many/"}', values: 10x20}
+      - {series: 'metastore_quota_used_bytes{job="a", instance="r1", prefix="/stale/"}', values: 99x20}
+      - {series: 'metastore_quota_limit_bytes{job="a", instance="r1", prefix="/stale/"}', values: 100x20}
+      - {series: 'metastore_server_is_replica{job="a", instance="r1"}', values: 1x20}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: MetastorePrefixRunningFull, exp_alerts: []}
+      - eval_time: 16m
+        alertname: MetastorePrefixRunningFull
+        exp_alerts:
+          - exp_labels: {severity: warning, job: a, prefix: /big/}
+            exp_annotations:
+              summary: The prefix /big/ of a uses 90% of its quota.
+              runbook_url: docs/monitoring.md#prefix-running-full
+          - exp_labels: {severity: warning, job: a, prefix: /many/}
+            exp_annotations:
+              summary: The prefix /many/ of a uses 100% of its quota.
+              runbook_url: docs/monitoring.md#prefix-running-full
+
   - name: a difference is reported for an hour, also one from before the first scrape
     interval: 1m
     input_series:

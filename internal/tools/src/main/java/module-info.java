@@ -28,6 +28,8 @@ module io.metastore.tools {
       io.metastore.app;
   exports io.metastore.tools.operation to
       io.metastore.app;
+  exports io.metastore.tools.quota to
+      io.metastore.app;
   exports io.metastore.tools.terminal to
       io.metastore.app,
       io.metastore.bench;

@@ -5,13 +5,16 @@ import io.metastore.core.apply.PublishedStore;
 import io.metastore.core.message.MemberEvents;
 import io.metastore.core.message.MemberReport;
 import io.metastore.core.message.PeerRequest;
+import io.metastore.core.message.QuotaStatus;
 import io.metastore.core.message.TrafficReport;
 import io.metastore.protocol.EpochMicros;
+import io.metastore.protocol.QuotaFigures;
 import io.metastore.protocol.logging.EventLog;
 import io.metastore.raft.apply.StoreDamage;
 import io.metastore.raft.archive.Archiver;
 import io.metastore.raft.autopilot.Autopilot;
 import io.metastore.raft.disk.MemberDisks;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -19,9 +22,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Report of a member about its own state. Thread-safe; no method blocks. */
+/** Report of a member about its own state. Thread-safe; only {@link #quotas} may block. */
 public final class OwnReport {
   private final Supplier<MemberReport> node;
+  private final Supplier<List<QuotaStatus>> quotas;
   private final Executor reading;
   private final @Nullable EventLog events = EventLog.current();
   // Set by the front end, which opens after the node.
@@ -30,8 +34,9 @@ public final class OwnReport {
   private volatile @Nullable Autopilot autopilot; // set before the node starts
   private volatile BooleanSupplier ignoresList = () -> false; // set while the node starts
 
-  OwnReport(Supplier<MemberReport> node, Executor reading) {
+  OwnReport(Supplier<MemberReport> node, Supplier<List<QuotaStatus>> quotas, Executor reading) {
     this.node = node;
+    this.quotas = quotas;
     this.reading = reading;
   }
 
@@ -55,12 +60,14 @@ public final class OwnReport {
                 .setDamaged(damage.known().isPresent())
                 .setUnchosenSeries(replication.archiver().map(Archiver::unchosenSeries).orElse(""))
                 .build(),
+        // The report and the metrics are needed most when the store cannot be read.
+        () -> views.isDistrusted() || damage.known().isPresent() ? List.of() : store.quotas(),
         reading);
   }
 
   /** Returns a report without content. */
   public static OwnReport empty() {
-    return new OwnReport(MemberReport::getDefaultInstance, Runnable::run);
+    return new OwnReport(MemberReport::getDefaultInstance, List::of, Runnable::run);
   }
 
   /** Returns the executor for reports that may block. It ends with the member. */
@@ -89,6 +96,11 @@ public final class OwnReport {
   /** Returns the number of voters that a cluster with automatic membership lacks. */
   public int votersMissing() {
     return Optional.ofNullable(autopilot).map(Autopilot::votersMissing).orElse(0);
+  }
+
+  /** Returns the quotas of prefixes as this member knows them. Reads the store. */
+  public List<QuotaStatus> quotas() {
+    return quotas.get();
   }
 
   /** Makes the report that a question for the status asks for. Needs no leader. */
@@ -125,6 +137,7 @@ public final class OwnReport {
             details.get().toBuilder()
                 .mergeFrom(node.get())
                 .setVotersMissing(votersMissing())
+                .setFullQuotas(QuotaFigures.nearlyFull(quotas()))
                 .setRestoreObstacle(
                     Optional.ofNullable(autopilot).map(Autopilot::restoreObstacle).orElse(""))
                 .setIgnoresList(ignoresList.getAsBoolean())

@@ -12,6 +12,9 @@ import io.metastore.core.message.LeaseRevokeResponse;
 import io.metastore.core.message.MemberAddResponse;
 import io.metastore.core.message.MirrorCommand;
 import io.metastore.core.message.PutResponse;
+import io.metastore.core.message.QuotaListRequest;
+import io.metastore.core.message.QuotaRemoveRequest;
+import io.metastore.core.message.QuotaSetRequest;
 import io.metastore.core.message.TxnResponse;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -95,6 +98,8 @@ public record AuditedRequest(
     return switch (request) {
       case AlarmRequest alarm -> alarm.getAction() != AlarmRequest.AlarmAction.GET;
       case MirrorCommand mirror -> mirror.hasUsers() || mirror.hasEnd();
+      case QuotaSetRequest unused -> true;
+      case QuotaRemoveRequest unused -> true;
       // Neither the request nor its response names the keys that it deletes.
       case LeaseRevokeRequest unused -> !log.prefixes().isEmpty();
       default -> ALWAYS_LOGGED.matcher(method).matches();
@@ -110,6 +115,9 @@ public record AuditedRequest(
       case AuthenticateRequest unused -> line.with("action", "Login");
       case MirrorCommand mirror ->
           line.with("action", "Migrate").with("operation", mirror.getChangeCase());
+      case QuotaSetRequest set -> RequestFields.copy(set, line.with("action", "QuotaSet"));
+      case QuotaRemoveRequest one -> RequestFields.copy(one, line.with("action", "QuotaRemove"));
+      case QuotaListRequest unused -> line.with("action", "QuotaList");
       default -> RequestFields.copy(subject, line);
     }
     switch (response) {

@@ -33,6 +33,8 @@ final class RequestFields {
       case "key", "range_end", "role", "revision", "alarm", "operation", "allowed" ->
           line.with(field, value);
       case "name", "user" -> line.with(value instanceof ByteString ? "key" : named, value);
+      case "bytes_max", "keys_max" -> line.with(field, value);
+      case "prefix" -> line.with("key", value);
       case "permType" -> line.with("permission", value);
       case "action" -> line.with("operation", value);
       case "lease" -> line.with(field, Long.toHexString((Long) value));

@@ -41,6 +41,7 @@ public final class NodeGauges {
     gauges.backlogs();
     gauges.identity();
     gauges.clusterVersion();
+    registry.register(new QuotaGauges(node.report()::quotas));
   }
 
   private void consensus() {

@@ -88,7 +88,7 @@ final class ProblemException extends RuntimeException {
       case REQUEST_TOO_LARGE -> 413;
       case REQUEST_TOO_MANY_REQUESTS -> 429;
       case MEMBER_NOT_ENOUGH_STARTED, SESSION_EXPIRED -> 409;
-      case NO_SPACE -> 507;
+      case NO_SPACE, QUOTA_EXCEEDED -> 507;
       default ->
           switch (code) {
             case OK -> throw new IllegalStateException("refusal with the status OK");

@@ -69,6 +69,10 @@ public final class RestApi implements Endpoint {
           Route.of(
               "/roles/{name}",
               Map.of("POST", RoleResource::change, "DELETE", RoleResource::delete)),
+          Route.of("/quotas", Map.of("GET", QuotaResource::list)),
+          Route.of(
+              "/quotas/{prefix}",
+              Map.of("POST", QuotaResource::set, "DELETE", QuotaResource::remove)),
           Route.of("/openapi.json", Map.of("GET", RestApi::describe)));
 
   private static final HttpReply DESCRIPTION =

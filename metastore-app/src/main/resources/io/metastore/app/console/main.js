@@ -13,6 +13,7 @@ import { KeysPage } from './pages/keys.js';
 import { LeasesPage } from './pages/leases.js';
 import { LocksPage } from './pages/locks.js';
 import { LoginPage } from './pages/login.js';
+import { QuotasPage } from './pages/quotas.js';
 import { TopPage } from './pages/top.js';
 import { Dialog, dropForms } from './parts/dialog.js';
 import { Drafts } from './parts/drafts.js';
@@ -34,6 +35,7 @@ const PAGES = [
   { page: 'top', title: 'Top', icon: 'ranking', Page: TopPage },
   { page: 'leases', title: 'Leases', icon: 'clock', Page: LeasesPage },
   { page: 'locks', title: 'Locks', icon: 'lock', Page: LocksPage },
+  { page: 'quotas', title: 'Quotas', icon: 'gauge', Page: QuotasPage },
   { page: 'access', title: 'Access', icon: 'user', Page: AccessPage },
 ];
 

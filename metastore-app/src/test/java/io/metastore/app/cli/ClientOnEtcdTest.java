@@ -6,6 +6,7 @@ import io.metastore.support.Etcd;
 import io.metastore.support.Installed;
 import io.metastore.tools.ExitCodes;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +18,13 @@ final class ClientOnEtcdTest extends ClientClusterContract {
     Etcd etcd = Etcd.start(folder);
     closers.add(etcd::close);
     return etcd.endpoint();
+  }
+
+  @Test
+  void quotasAreRefusedWithTheReason() {
+    for (String command : List.of("list", "set /a/ --keys 1", "remove /a/")) {
+      run("quota " + command).failed(ExitCodes.FAILED, "this server has no quotas by prefix");
+    }
   }
 
   @Test

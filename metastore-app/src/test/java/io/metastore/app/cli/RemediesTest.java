@@ -33,7 +33,7 @@ final class RemediesTest {
   /**
    * Commands that are refused. {@code #} is the user's name, {@code /#/k} a key with two versions,
    * and {@code /#/leased} the key of the lease {@code LEASE}. Behind a bar is the failure that
-   * remains for root too, because the learner does not run.
+   * remains for root too, because the learner does not run or the quota does not exist.
    */
   private static final List<String> REFUSED =
       List.of(
@@ -79,6 +79,8 @@ final class RemediesTest {
           "member keep MEMBER --yes",
           "member move-leader LEARNER | transferee",
           "alarm disarm",
+          "quota set /#/ --keys 100",
+          "quota remove /#/ | has no quota",
           "user list",
           "user get root",
           "user add #-friend",
@@ -102,7 +104,14 @@ final class RemediesTest {
 
   /** Commands that any user may run. */
   private static final List<String> OPEN =
-      List.of("status", "events", "member list", "alarm list", "auth status", "lease grant 1h");
+      List.of(
+          "status",
+          "events",
+          "member list",
+          "alarm list",
+          "quota list",
+          "auth status",
+          "lease grant 1h");
 
   /**
    * Commands that ask no cluster, and {@code migrate}, which needs two. The other loads of bench
@@ -192,7 +201,7 @@ final class RemediesTest {
                   server,
                   remedy.replaceAll("ROLE|USER", user).replace("KEY", "/" + user + "/" + key)));
     }
-    boolean onKeys = line.contains("/" + user) && !line.startsWith("role");
+    boolean onKeys = line.contains("/" + user) && !line.matches("(role|quota) .*");
     assertFalse(
         onKeys && server.root("user get " + user).contains("root"), "a remedy that is too wide");
 

@@ -104,6 +104,18 @@ final class ConsoleIT {
 
   @Test
   void withSlipsAndLostAnswers() throws Exception {
+    startOne();
+    run("slips.test.js");
+    run("leaving.test.js");
+  }
+
+  @Test
+  void withQuotas() throws Exception {
+    startOne();
+    run("quotas.test.js");
+  }
+
+  private void startOne() throws Exception {
     int port = FreePorts.next();
     members.add(
         ServerProcess.launch(
@@ -116,8 +128,6 @@ final class ConsoleIT {
             "--storage=memory"));
     urls.add("http://127.0.0.1:" + port);
     members.getFirst().awaitLine("ready to serve client requests");
-    run("slips.test.js");
-    run("leaving.test.js");
   }
 
   @Test

@@ -47,6 +47,7 @@ final class PrometheusIT {
           "--archive-interval=1s");
       try (Prometheus prometheus = new Prometheus(folder)) {
         prometheus.awaitNumber("count(metastore_build_info) == 3");
+        cluster.call("quota", "set", "key", "--bytes=1MiB", "--keys=10");
         // A rate needs a sample from before the calls.
         cluster.call("put", "key", "first");
         awaitNextScrapes(prometheus);

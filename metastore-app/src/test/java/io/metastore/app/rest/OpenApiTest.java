@@ -130,6 +130,7 @@ final class OpenApiTest {
       members(document, server, none);
       history(document, server, none, value);
       users(document, server, none);
+      quotas(document, server, none);
       try (BufferedReader events = server.lines("/kv/a?watch")) {
         assertTrue(events.readLine().startsWith("id: "));
         seen.add("get /kv/{key} 200 text/event-stream");
@@ -263,6 +264,17 @@ final class OpenApiTest {
     check(document, server, 200, "GET /roles", none);
     check(document, server, 204, "DELETE /users/u", none);
     check(document, server, 204, "DELETE /roles/r", none);
+  }
+
+  private void quotas(OpenApi document, RestServer server, byte[] none) throws IOException {
+    check(document, server, 200, "POST /quotas/q/?bytes=1KiB&keys=1", none);
+    check(document, server, 400, "POST /quotas/?keys=1", none);
+    check(document, server, 400, "POST /quotas/q/?keys=0", none);
+    check(document, server, 507, "PUT /kv/q/a", new byte[2000]);
+    check(document, server, 200, "GET /quotas", none);
+    check(document, server, 400, "DELETE /quotas/", none);
+    check(document, server, 204, "DELETE /quotas/q/", none);
+    check(document, server, 404, "DELETE /quotas/q/", none);
   }
 
   private void members(OpenApi document, RestServer server, byte[] none) throws IOException {

@@ -39,6 +39,7 @@ public final class ClientCommands {
     all.put("top", () -> line(new TopCommand(), streams));
     all.put("member", () -> line(new MemberCommand(), streams));
     all.put("alarm", () -> line(new AlarmCommand(), streams));
+    all.put("quota", () -> line(new PrefixQuotaCommand(), streams));
     all.put("compact", () -> line(new CompactionCommand(), streams));
     all.put("user", () -> line(new UserCommand(), streams));
     all.put("role", () -> line(new RoleCommand(), streams));

@@ -161,6 +161,7 @@ public final class ClusterFindings {
           "Fewer disks have each write. Start more instances, or accept that with min-voters=1.";
       found.add(Finding.of(WARNING, new Diagnosis(cause, remedy)));
     }
+    found.addAll(QuotaFindings.of(report.getFullQuotas()));
   }
 
   /**

@@ -2,13 +2,17 @@ package io.metastore.tools.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.protobuf.ByteString;
 import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.ClusterReport.Entry;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberReport;
+import io.metastore.core.message.QuotaStatus;
 import io.metastore.core.message.StatusResponse;
+import io.metastore.protocol.QuotaFigures;
 import io.metastore.protocol.StatusTexts;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +68,31 @@ final class ClusterFindingsTest {
         findings.cluster.members().stream().map(findings::role).toList());
     assertEquals(10, findings.cluster.members().getFirst().lag());
     assertEquals(List.of(), summaries(cluster));
+  }
+
+  @Test
+  void theFullestQuotasAreNamedOnceAndTheRestIsCounted() {
+    List<QuotaStatus> quotas =
+        IntStream.rangeClosed(79, 87)
+            .mapToObj(
+                keys ->
+                    QuotaStatus.newBuilder()
+                        .setPrefix(ByteString.copyFromUtf8("/" + keys))
+                        .setKeys(keys)
+                        .setKeysMax(100)
+                        .build())
+            .toList();
+    ClusterReport.Builder cluster = cluster(member(1, 1, 4, 90), member(2, 1, 4, 90));
+    cluster
+        .getMembersBuilderList()
+        .forEach(each -> each.getReportBuilder().setFullQuotas(QuotaFigures.nearlyFull(quotas)));
+
+    List<String> found = summaries(cluster);
+
+    assertEquals(6, found.size());
+    assertEquals("The prefix /87 uses 87 % of its quota of keys", found.getFirst());
+    assertEquals("In all, 7 quotas are nearly full, or full", found.getLast());
+    assertEquals(ClusterFindings.Level.HEALTHY, judge(cluster).level());
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.metastore.app.config.value;
 import io.metastore.app.config.value.Setting.Parser;
 import io.metastore.app.config.value.Setting.Refusal;
 import io.metastore.tools.context.DurationText;
+import io.metastore.tools.context.SizeText;
 import java.math.BigInteger;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -14,12 +15,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Parsers of the values of settings. */
 public final class Parsers {
-  private static final Pattern SIZE = Pattern.compile("(\\d+(?:\\.\\d+)?) ?(?:([kmgt])i?)?b?");
 
   private Parsers() {}
 
@@ -87,28 +85,23 @@ public final class Parsers {
   }
 
   /**
-   * Returns a parser of a size such as {@code 512MiB}, {@code 1.5g} or {@code 536870912}. All units
-   * are powers of 1024, as for the JVM, Docker and systemd.
+   * Returns a parser of a {@linkplain SizeText size} within bounds.
    *
    * @param min a whole number of MiB, in bytes
    * @param max a whole number of GiB, in bytes
    */
   public static Parser<Long> size(long min, long max) {
     return text -> {
-      Matcher size = SIZE.matcher(text.strip().toLowerCase(Locale.ROOT));
-      if (!size.matches()) {
-        throw new Refusal("must be a size such as 512MiB or 4GiB");
+      long bytes = SizeText.parse(text).orElse(-1);
+      if (bytes < 0) {
+        throw new Refusal(SizeText.FORM);
       }
-      String unit = size.group(2);
-      int power = unit == null ? 0 : 1 + "kmgt".indexOf(unit);
-      double bytes = Math.scalb(Double.parseDouble(size.group(1)), 10 * power);
       if (bytes < min || bytes > max) {
         throw new Refusal(
             "must be from %dMiB to %dGiB%s"
-                .formatted(
-                    min >> 20, max >> 30, unit == null ? "; without a unit it is bytes" : ""));
+                .formatted(min >> 20, max >> 30, SizeText.unitHint(text)));
       }
-      return (long) bytes;
+      return bytes;
     };
   }
 

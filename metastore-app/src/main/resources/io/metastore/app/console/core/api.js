@@ -16,7 +16,7 @@ import { encode, fromText, toArray } from './bytes.js';
 
 const TOKEN = 'metastore-token';
 const REPORT_MILLIS_MAX = 10_000;
-const BYTE_FIELDS = new Set(['key', 'value', 'end', 'range_end', 'next', 'after', 'text', 'name']);
+const BYTE_FIELDS = new Set(['key', 'value', 'end', 'range_end', 'next', 'after', 'text', 'name', 'prefix']);
 /** The reports that take a password in place of a token. */
 const REPORTS = /^\.\.\/(session|cluster|events)\b/;
 
@@ -33,7 +33,7 @@ let changes = new AbortController();
 export class Refusal extends Error {
   /** @param {number} status @param {string} detail */
   constructor(status, detail) {
-    super(detail.replace(/^etcdserver: (mvcc: )?/, ''));
+    super(detail.replace(/^(etcdserver|metastore): (mvcc: )?/, ''));
     this.status = status;
   }
 }

@@ -1,5 +1,6 @@
 // Numbers for people.
 
+const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
 const WHOLE = new Intl.NumberFormat('en');
 const SHORT = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
 
@@ -14,10 +15,15 @@ export const count = (value, noun) => `${number(value)} ${noun}${value === 1 ? '
 
 /** @param {number} bytes */
 export function size(bytes) {
-  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
-  const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  const power = Math.min(UNITS.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
   const value = bytes / 1024 ** power;
-  return `${value.toFixed(power > 0 && value < 100 ? 1 : 0)} ${units[power]}`;
+  return `${value.toFixed(power > 0 && value < 100 ? 1 : 0)} ${UNITS[power]}`;
+}
+
+/** Returns a size that can be typed, without rounding. @param {number} bytes */
+export function exactSize(bytes) {
+  const power = UNITS.findLastIndex((_, i) => bytes % 1024 ** i === 0);
+  return `${bytes / 1024 ** power}${UNITS[power]}`;
 }
 
 /** @param {number} seconds */

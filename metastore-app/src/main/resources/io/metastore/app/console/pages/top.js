@@ -37,6 +37,7 @@ const REPORTS = {
   Origins: 'Authors of changes',
   RevisionAt: 'Revision at a time',
   KeySizes: 'Sizes of keys',
+  List: 'List of quotas',
 };
 
 /** @param {string} text */

@@ -10,6 +10,7 @@ const PATHS = {
   cluster: 'M3 3.5h14v5H3zM3 11.5h14v5H3zM6 6h.1M6 14h.1',
   file: 'M5 2.5h6l4 4v11H5zM11 2.5v4h4',
   folder: 'M2.5 4.5h5l2 2h8v9h-15z',
+  gauge: 'M4.5 16a7.5 7.5 0 1111 0zM10 12l3-4.5',
   key: 'M6.5 10a3.5 3.5 0 100 7 3.5 3.5 0 000-7zM9 11l8-8M14 6l2.5 2.5',
   lock: 'M4.5 9h11v8h-11zM7 9V6a3 3 0 016 0v3',
   ranking: 'M3 5h14M3 10h9M3 15h5',

@@ -32,6 +32,9 @@ export const Empty = ({ icon, title, children }) => html`
 export const Restricted = ({ children }) =>
   !readsAll(useApp().session) && html`<div class="card-foot muted">You may not read all keys. ${children}</div>`;
 
+/** Sets the commands in a message as code. @param {string} text */
+const withCode = (text) => text.split(/`(metastore [^`]+)`/).map((part, i) => (i % 2 ? html`<code>${part}</code>` : part));
+
 /** @param {{error?: Error}} props */
 export function Failure({ error }) {
   const oldest = useApp().session?.compact_revision;
@@ -53,10 +56,11 @@ export function Failure({ error }) {
     414: ['The key is too long for an address', 'Use the command line client for it.'],
     503: ['The member cannot serve this now', 'The Cluster page shows what is wrong.'],
     504: ['No answer in time', 'A change may still happen. The Cluster page shows what is wrong.'],
+    507: ['No room'],
   };
   const [title, remedy] = (error instanceof Refusal && known[error.status]) || ['That did not work'];
   const detail = error.message.trim().replace(/^./, (first) => first.toUpperCase());
-  return html`<${Notice} tone="critical" title=${title}>${detail.replace(/\.?$/, '.')} ${remedy}<//>`;
+  return html`<${Notice} tone="critical" title=${title}>${withCode(detail.replace(/\.?$/, '.'))} ${remedy}<//>`;
 }
 
 /**

@@ -61,13 +61,22 @@ end_cluster() { # server
   rm -rf "$WORK/data-$1"
 }
 
+# Sets the quotas of QUOTAS_<server>, with limits that no load reaches. The keys of bench end with ten digits.
+set_quotas() { # server
+  local count=QUOTAS_$1 i
+  [ -n "${!count:-}" ] || return 0
+  for ((i = 0; i < ${!count}; i++)); do
+    printf 'url = "%s/quotas/bench/%09d?bytes=1024GiB&keys=1000000"\n' "$(endpoints 1)" "$i"
+  done | curl -sSf --fail-early --noproxy '*' -X POST --config - >/dev/null
+}
+
 # Starts an empty cluster. If that fails, so do the given rows.
 start_cluster() { # server row...
   local server=$1 m row
   shift
   end_cluster "$server"
   for m in $(members); do launch_member "$server" "$m"; done
-  await_cluster "$server" && return
+  await_cluster "$server" && set_quotas "$server" && return
   for row in "$@"; do failed "$server" "$row" "no start, see $WORK/server-$server-m*.log"; done
   end_cluster "$server"
   return 1

@@ -7,6 +7,8 @@
 #
 # Settings from the environment, besides those of tests/benchmarks/servers.sh. Times are seconds.
 #   SERVERS          any number of names (etcd rocksdb). A name with only OPTIONS_<name> runs this build.
+#   QUOTAS_<name>    number of quotas on that server, each over ten of the KEYS; not with TLS. It needs curl. A name
+#                    with only this setting runs this build.
 #   BASELINE         ratios are to the first server, and to this one (none)
 #   ROWS             separated by spaces (see below). These loads run on warm members. With new- before them they
 #                    run on members that have just started, and with far- on members that are ROUND_TRIP apart:
@@ -126,7 +128,7 @@ check_servers() {
     [[ $name =~ ^[A-Za-z0-9_]+$ ]] || refuse "SERVERS has '$name', but a name has only letters, digits and _"
     [[ $named != *" $name "* ]] || refuse "SERVERS has $name twice"
     named+="$name "
-    if [[ -v OPTIONS_$name && ! -v SERVER_$name ]]; then printf -v "SERVER_$name" %s "$SERVER_rocksdb"; fi
+    if [[ (-v OPTIONS_$name || -v QUOTAS_$name) && ! -v SERVER_$name ]]; then printf -v "SERVER_$name" %s "$SERVER_rocksdb"; fi
     [[ -n $TABLE_ONLY || -v SERVER_$name ]] || refuse "set SERVER_$name to the command of the server $name"
   done
   [[ -z $BASELINE || $named == *" $BASELINE "* ]] || refuse "BASELINE must be one of SERVERS, not '$BASELINE'"

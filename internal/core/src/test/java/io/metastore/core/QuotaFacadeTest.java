@@ -3,16 +3,19 @@ package io.metastore.core;
 import static io.metastore.core.StoreRig.TIMEOUT;
 import static io.metastore.core.prefixquota.QuotaProposals.limits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.storage.Keyspace;
 import io.metastore.core.message.MemberCommand;
 import io.metastore.core.message.Permission;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.QuotaListRequest;
 import io.metastore.core.message.QuotaRemoveRequest;
+import io.metastore.core.message.QuotaResponse;
 import io.metastore.core.message.QuotaSetRequest;
 import io.metastore.core.version.ClusterVersion;
 import java.io.IOException;
@@ -88,6 +91,18 @@ final class QuotaFacadeTest {
           users.refusal(users.rig.store.quotaSet(wrong, TIMEOUT)),
           wrong::toString);
     }
+  }
+
+  @Test
+  void settingAQuotaReadsNoKeyOnTheApplyThread() throws Exception {
+    finalizeUpgrade();
+    users.rig.put("/a/1");
+    var unused = users.rig.engine.takeScans(Keyspace.CURRENT);
+
+    QuotaResponse set = users.done(users.rig.store.quotaSet(limits("/a/", 0, 9), TIMEOUT));
+
+    assertFalse(set.getQuotas(0).getComplete());
+    assertEquals(List.of(), users.rig.engine.takeScans(Keyspace.CURRENT));
   }
 
   @Test

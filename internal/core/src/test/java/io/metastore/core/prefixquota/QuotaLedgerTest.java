@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.core.Ops;
 import io.metastore.core.StoreUnderTest;
 import io.metastore.core.Texts;
 import io.metastore.core.consensus.Reply;
@@ -77,6 +78,20 @@ final class QuotaLedgerTest {
     assertTrue(refusal(put("/a/1", "x".repeat(200))).contains("needs 236; write less, or ask"));
     store.done(put("/a/1", "x".repeat(14)));
     assertEquals(0, store.stateMachine().state().alarms());
+  }
+
+  @Test
+  void deleteFreesAKeyForAPutBesideItUnlessTheKeyIsPutAgain() throws Exception {
+    store.done(set("/a/", 0, 1));
+    count();
+    store.done(put("/a/1", ""));
+    var again = Ops.txn(Ops.delete("/a/", Texts.NO_END), Ops.put("/a/1", ""), Ops.put("/a/2", ""));
+    var moved = Ops.txn(Ops.put("/a/2", ""), Ops.delete("/a/1"));
+
+    assertEquals(
+        Optional.of(ErrorCode.QUOTA_EXCEEDED), store.refusal(Proposal.newBuilder().setTxn(again)));
+    assertEquals(Optional.empty(), store.refusal(Proposal.newBuilder().setTxn(moved)));
+    assertEquals(1, quota().getKeys());
   }
 
   @Test

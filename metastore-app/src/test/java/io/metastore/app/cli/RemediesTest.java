@@ -163,7 +163,7 @@ final class RemediesTest {
 
   private static void check(SecuredServer server, Path folder, String user, String row)
       throws IOException {
-    try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
+    try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
       try {
         follow(server, folder, user, row, "http://127.0.0.1:" + silent.getLocalPort());
       } finally {

@@ -29,13 +29,13 @@ final class HoldingsTest {
   @Test
   void aUserLeavesRoomOnAnyNumberOfHosts() {
     flood(i -> new Flow("neighbour", i, 0));
-    assertEquals(1600 / 17, free, 1);
+    assertEquals(1600.0 / 17, (double) free, 1);
   }
 
   @Test
   void aGreedyCallerLeavesRoomToAnotherHostOfItsUser() {
     flood(i -> new Flow("shop", "greedy", i));
-    assertEquals(1600 / 9, free, 2);
+    assertEquals(1600.0 / 9, (double) free, 2);
     assertTrue(takes(new Flow("shop", "quiet", 0)));
   }
 }

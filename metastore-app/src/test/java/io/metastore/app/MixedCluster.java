@@ -252,8 +252,15 @@ final class MixedCluster implements AutoCloseable {
 
   /** Checks that all members have the same history, and that each refuses anonymous clients. */
   void checkMembers() {
-    long revision =
-        answer(0, to -> KVGrpc.newBlockingStub(to).range(READ)).getHeader().getRevision();
+    int unused = checkMembersAt(revision());
+  }
+
+  long revision() {
+    return answer(0, to -> KVGrpc.newBlockingStub(to).range(READ)).getHeader().getRevision();
+  }
+
+  /** Does the same at a revision, and returns the hash that all members have. */
+  int checkMembersAt(long revision) {
     var request = HashKVRequest.newBuilder().setRevision(revision).build();
     List<Integer> hashes = new ArrayList<>();
     for (int i = 0; i < MEMBERS; i++) {
@@ -267,6 +274,7 @@ final class MixedCluster implements AutoCloseable {
           });
     }
     assertEquals(1, Set.copyOf(hashes).size(), () -> "at revision " + revision + ": " + hashes);
+    return hashes.getFirst();
   }
 
   /** Returns the logs of all runs of all members. */

@@ -32,8 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Upgrade of a cluster of the previous release to this build, by the script of docs/upgrading.md,
  * under load, with authentication and with plain peers. It rolls forward, back, and forward again,
- * and is then finalized. No acknowledged write may be lost. {@code .ci/previous-release} builds
- * that release.
+ * and is then finalized. No acknowledged write may be lost, and the hash of a revision must stay.
+ * {@code .ci/previous-release} builds that release.
  */
 @Order(0)
 final class RollingUpgradeIT {
@@ -123,6 +123,9 @@ final class RollingUpgradeIT {
 
     void run() throws Exception {
       putLargeValue("before");
+      load.awaitProgress();
+      long revision = cluster.revision();
+      int previousHash = cluster.checkMembersAt(revision);
       Command backup = script("backup", "before.snapshot", LOGIN);
       assertEquals(0, backup.exitCode(), backup::toString);
       newMemberWithoutDataRejoinsOldOnes();
@@ -143,6 +146,7 @@ final class RollingUpgradeIT {
       oldReleaseRefusesTheDirectory();
       oldReleaseRefusesTheBackup();
       load.finish(cluster.root());
+      assertEquals(previousHash, cluster.checkMembersAt(revision));
       assertFalse(cluster.logs().contains("differs"), "members have found a difference");
     }
 

@@ -23,11 +23,13 @@ import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
 import io.metastore.support.TestThread;
 import io.metastore.testkit.Await;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -46,6 +48,8 @@ final class UpgradeLoad implements AutoCloseable {
   private static final ByteString END = ByteString.copyFromUtf8("key0");
   private static final ByteString LEASED = ByteString.copyFromUtf8("leased");
   private static final int WRITERS = 2;
+  private static final int LARGE_KEYS = 5;
+  private static final int LARGE_BYTES = 6000;
 
   /** Longer than a renewal that fails at its deadline and is repeated. */
   private static final int TTL_SECONDS = 2 * FailoverClient.DEADLINE_SECONDS + 10;
@@ -91,6 +95,7 @@ final class UpgradeLoad implements AutoCloseable {
       String writer = i + "/";
       start((client, number) -> write(client, writer + number));
     }
+    start(this::overwriteLarge);
     start((client, number) -> renew(client));
     start((client, number) -> watch(client));
   }
@@ -127,6 +132,33 @@ final class UpgradeLoad implements AutoCloseable {
     assertEquals(List.of(key), read.getKvsList().stream().map(KeyValue::getValue).toList());
   }
 
+  /** Overwrites one of a few keys with a large value, and reads that version at the next member. */
+  private void overwriteLarge(FailoverClient client, int number) {
+    ByteString key = FIRST.concat(ByteString.copyFromUtf8("large/" + number % LARGE_KEYS));
+    var put = PutRequest.newBuilder().setKey(key).setValue(largeValue(number)).build();
+    long revision =
+        client.call(to -> KVGrpc.newBlockingStub(to).put(put)).getHeader().getRevision();
+    var get = RangeRequest.newBuilder().setKey(key).setRevision(revision).build();
+    RangeResponse read = client.call(to -> KVGrpc.newBlockingStub(to).range(get));
+    assertEquals(put.getValue(), read.getKvs(0).getValue());
+  }
+
+  /** Returns a value that begins with its number. Only those with odd numbers compress. */
+  private static ByteString largeValue(int number) {
+    byte[] noise = new byte[number % 2 == 0 ? LARGE_BYTES - Integer.BYTES : LARGE_BYTES / 2];
+    new Random(number).nextBytes(noise);
+    return ByteString.copyFrom(ByteBuffer.allocate(LARGE_BYTES).putInt(number).put(noise).array());
+  }
+
+  private static void checkValue(KeyValue stored) {
+    ByteString value = stored.getValue();
+    assertEquals(
+        value.size() == LARGE_BYTES
+            ? largeValue(value.asReadOnlyByteBuffer().getInt())
+            : stored.getKey(),
+        value);
+  }
+
   private void renew(FailoverClient client) {
     long ttl =
         client.call(
@@ -157,6 +189,7 @@ final class UpgradeLoad implements AutoCloseable {
           }
           assertFalse(response.getCanceled(), response::toString);
           for (var event : response.getEventsList()) {
+            checkValue(event.getKv());
             watched.add(Write.of(event.getKv()));
             watchedRevision = event.getKv().getModRevision();
           }
@@ -246,6 +279,7 @@ final class UpgradeLoad implements AutoCloseable {
     var all = RangeRequest.newBuilder().setKey(FIRST).setRangeEnd(END).build();
     Map<ByteString, KeyValue> stored =
         read(root, member, all).stream().collect(Collectors.toMap(KeyValue::getKey, kv -> kv));
+    stored.values().forEach(UpgradeLoad::checkValue);
     for (Write write : acknowledged) {
       KeyValue kept = stored.getOrDefault(write.key(), KeyValue.getDefaultInstance());
       // A put that was repeated may have been applied twice.

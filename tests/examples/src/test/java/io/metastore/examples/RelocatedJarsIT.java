@@ -145,6 +145,23 @@ final class RelocatedJarsIT {
     assertTrue(events.contains(prefix + "io.netty.jfr.enabled"));
   }
 
+  /**
+   * The library loads these classes by their names, so the build does not see that they are used.
+   */
+  @ParameterizedTest
+  @MethodSource("jars")
+  void onlyAMemberHasTheCodecsForLargeValues(Jar jar) {
+    for (String codec :
+        List.of(
+            "JavaSafeCompressor",
+            "HCJavaSafeCompressor",
+            "JavaSafeFastDecompressor",
+            "JavaSafeSafeDecompressor")) {
+      String file = jar.shaded() + "net/jpountz/lz4/LZ4" + codec + ".class";
+      assertEquals(jar.name().equals("embedded"), jar.files().containsKey(file), file);
+    }
+  }
+
   @ParameterizedTest
   @MethodSource("jars")
   void licencesAndNoticesAreCarried(Jar jar) throws IOException {

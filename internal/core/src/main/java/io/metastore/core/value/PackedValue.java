@@ -3,7 +3,6 @@ package io.metastore.core.value;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.metastore.api.storage.StorageException;
-import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import net.jpountz.lz4.LZ4Exception;
 import net.jpountz.lz4.LZ4Factory;
@@ -82,12 +81,14 @@ public record PackedValue(Codec codec, int length, int checksum, ByteString byte
 
   /** Packs a value. It stays as it is unless compression saves an eighth. */
   public static PackedValue pack(ByteString value) {
-    int length = value.size();
+    byte[] plain = value.toByteArray();
+    int length = plain.length;
+    int checksum = checksumOf(plain, 0);
     byte[] block = new byte[LZ4.fastCompressor().maxCompressedLength(length)];
-    int size = LZ4.fastCompressor().compress(value.toByteArray(), block);
+    int size = LZ4.fastCompressor().compress(plain, block);
     return size < length - length / 8
-        ? new PackedValue(Codec.LZ4, length, checksumOf(value), ByteString.copyFrom(block, 0, size))
-        : new PackedValue(Codec.NONE, length, checksumOf(value), value);
+        ? new PackedValue(Codec.LZ4, length, checksum, ByteString.copyFrom(block, 0, size))
+        : new PackedValue(Codec.NONE, length, checksum, value);
   }
 
   /**
@@ -112,10 +113,7 @@ public record PackedValue(Codec codec, int length, int checksum, ByteString byte
   private ByteString unpack(byte[] from, int offset) {
     byte[] value = codec == Codec.NONE ? from : decompress(from, offset);
     int start = value.length - length;
-    // Not checksumOf: the JDK would copy the read-only buffer of a ByteString.
-    CRC32C crc = new CRC32C();
-    crc.update(value, start, length);
-    requireChecksum((int) crc.getValue());
+    requireChecksum(checksumOf(value, start));
     return UnsafeByteOperations.unsafeWrap(value, start, length);
   }
 
@@ -127,10 +125,12 @@ public record PackedValue(Codec codec, int length, int checksum, ByteString byte
 
   /** Returns the CRC32C of an unpacked value. */
   public static int checksumOf(ByteString value) {
+    return checksumOf(value.toByteArray(), 0);
+  }
+
+  private static int checksumOf(byte[] value, int start) {
     CRC32C crc = new CRC32C();
-    for (ByteBuffer piece : value.asReadOnlyByteBufferList()) {
-      crc.update(piece);
-    }
+    crc.update(value, start, value.length - start);
     return (int) crc.getValue();
   }
 

@@ -124,6 +124,10 @@ public final class Proposer implements Consensus.Log {
       case FULL -> outcomes.fail(pending, ErrorCode.REQUEST_TOO_MANY_REQUESTS);
       case CLOSED -> outcomes.fail(pending, ErrorCode.STOPPED);
     }
+    if (queue.hasFullBatch()) {
+      // Before the end of the burst, so that the disk writes while further requests are read.
+      wakeup.check();
+    }
     return pending.outcome();
   }
 

@@ -36,6 +36,12 @@ public final class StageQueue<T> {
   /** Maximum size of a batch in bytes, unless a single element is larger. */
   public static final long BYTES_MAX = 1L << 20;
 
+  /** Elements of this mean size cost more than a batch does, so few of them make a full batch. */
+  private static final long LARGE_ELEMENT_BYTES = 64 << 10;
+
+  /** Size of a full batch of such elements. */
+  private static final long LARGE_BATCH_BYTES = 256 << 10;
+
   /** More batches in flight add little to the rate, and each delays the other callers. */
   private static final int OVERLAPPING_MAX = 2;
 
@@ -109,7 +115,7 @@ public final class StageQueue<T> {
     return ready;
   }
 
-  /** Returns true if the next batch will have its full size, and at most one is in flight. */
+  /** Returns true if the next batch would gain nothing by growing, and at most one is in flight. */
   boolean hasFullBatch() {
     return full;
   }
@@ -239,10 +245,7 @@ public final class StageQueue<T> {
       result = change.get();
       ready = !waiting.isEmpty() && pauses == 0 && window.isOpen();
       full =
-          ready
-              && shortBatches == 0
-              && waiting.queued().cost() >= BYTES_MAX
-              && window.size() < OVERLAPPING_MAX;
+          ready && shortBatches == 0 && isFull(waiting.queued()) && window.size() < OVERLAPPING_MAX;
       reported = ready || closed;
       if (closed) {
         ending.signalAll();
@@ -254,6 +257,11 @@ public final class StageQueue<T> {
       changed.run();
     }
     return result;
+  }
+
+  private static boolean isFull(Queued queued) {
+    return queued.cost() >= BYTES_MAX
+        || queued.cost() >= Math.max(LARGE_BATCH_BYTES, queued.count() * LARGE_ELEMENT_BYTES);
   }
 
   /** Returns the waiting elements. */

@@ -3,6 +3,7 @@ package io.metastore.raft.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.metastore.core.apply.EntryCodec;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.message.Proposal;
@@ -67,6 +68,20 @@ final class RequestBurstTest {
     propose(idle(new NodeMetrics() {}), 3);
     assertEquals(3, EntryCodec.proposals(log.submitted().entry()).size());
     assertEquals("burst-test/propose", Objects.requireNonNull(log.submitter).getName());
+  }
+
+  @Test
+  void fewLargeProposalsAreSentBeforeTheEndOfTheirBurst() {
+    log.leads = true;
+    Proposer proposer = idle(new NodeMetrics() {});
+    var put = PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[100 << 10]));
+    Burst.run(
+        () -> {
+          for (int i = 0; i < 3; i++) {
+            outcomes.add(proposer.propose(Proposal.newBuilder().setPut(put).build(), LONG));
+          }
+          TestThreads.await("the entry is sent", () -> log.submissionsLeft() == 1);
+        });
   }
 
   @Test

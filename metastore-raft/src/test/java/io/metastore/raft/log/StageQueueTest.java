@@ -63,6 +63,17 @@ final class StageQueueTest {
   }
 
   @Test
+  void largeElementsFillABatchWithFewerBytesThanSmallOnes() {
+    queue = new StageQueue<>(1000, element -> element, Long.MAX_VALUE, wakeup::check);
+    offer(100 << 10, 100 << 10);
+    assertFalse(queue.hasFullBatch());
+    offer(100 << 10);
+    assertTrue(queue.hasFullBatch());
+    offer(1000, 1000);
+    assertFalse(queue.hasFullBatch());
+  }
+
+  @Test
   void anOfferToAFullQueueIsRefused() throws Exception {
     offer(1, 2, 3);
     assertEquals(Offer.FULL, queue.offer(4));

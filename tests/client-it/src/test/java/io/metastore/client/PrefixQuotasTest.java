@@ -64,7 +64,7 @@ final class PrefixQuotasTest {
     String prefix = "/" + kind + "/";
     store.put(prefix + "a", "old");
     store.put(prefix + "a", "new");
-    long versionBytes = prefix.length() + 1 + 3 + 32;
+    long versionBytes = prefix.length() + 1L + 3 + 32;
     PrefixQuota quota = PrefixQuota.of(prefix).withBytes(4 * versionBytes).withKeys(10);
 
     assertEquals(quota, store.admin().setQuota(quota).quota());

@@ -81,8 +81,9 @@ final class PrefixQuotaCommand extends ClientCommand {
 
   private int print(QuotaUse use) {
     String prefix = SafeText.key(use.quota().prefix());
-    String sentence = "Set the quota of %s. Bytes: %s. Keys: %s.";
-    out().result(QuotaFields.of(use), sentence.formatted(prefix, bytes(use), keys(use)));
+    String sentence =
+        "Set the quota of %s. Bytes: %s. Keys: %s.".formatted(prefix, bytes(use), keys(use));
+    out().result(QuotaFields.of(use), sentence);
     if (use.share() >= 1) {
       out().note("The prefix is at a limit already, so puts that add to it are refused.");
     }

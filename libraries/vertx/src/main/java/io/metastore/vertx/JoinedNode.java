@@ -89,12 +89,12 @@ final class JoinedNode implements AutoCloseable {
     try {
       return nodes.register(id, "", keys::moveTo);
     } catch (MetastoreException e) {
-      if (e.code() != ErrorCode.NO_SPACE && e.code() != ErrorCode.QUOTA_EXCEEDED) {
+      if (e.code() != ErrorCode.NO_SPACE) {
         throw e;
       }
       LOG.log(
           System.Logger.Level.WARNING,
-          "the store or a quota is full: until it has space, no message or reply of another node reaches this one");
+          "the store is full: until it has space, no message or reply of another node reaches this one");
       return nodes.registerOrRetry(id, "", keys::moveTo);
     }
   }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.metastore.api.Metastore;
-import io.metastore.api.PrefixQuota;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.testkit.Await;
 import io.vertx.core.Promise;
@@ -50,21 +49,6 @@ final class FullStoreIT {
       Promise<List<RegistrationInfo>> consumers = Promise.promise();
       added.manager().getRegistrations("added", consumers);
       assertEquals(1, await(consumers.future()).size());
-    }
-  }
-
-  @Test
-  void aNewNodeStartsAtAFullQuotaAndJoinsWhenItIsRaised() {
-    try (Metastore store = Metastore.inMemory().open();
-        TestNodes nodes = new TestNodes()) {
-      Metastore team = store.namespace("/team/");
-      TestNodes.Node old = nodes.start(team);
-      store.admin().setQuota(PrefixQuota.of("/team/").withBytes(1));
-
-      TestNodes.Node added = nodes.start(team);
-
-      store.admin().setQuota(PrefixQuota.of("/team/").withBytes(QUOTA_BYTES));
-      Await.until("two nodes", () -> old.manager().getNodes().contains(added.id()));
     }
   }
 }

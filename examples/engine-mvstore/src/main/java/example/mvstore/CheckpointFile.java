@@ -46,7 +46,6 @@ final class CheckpointFile {
                   new CheckedOutputStream(new BufferedOutputStream(file, 1 << 16), sum))) {
         out.writeUTF(FORMAT);
         for (Keyspace keyspace : Keyspace.values()) {
-          out.writeUTF(keyspace.name());
           writeEntries(view, keyspace, out);
         }
         out.writeUTF("");
@@ -69,12 +68,17 @@ final class CheckpointFile {
   private static void writeEntries(StorageView view, Keyspace keyspace, DataOutputStream out)
       throws IOException {
     try (Cursor cursor = view.scan(keyspace, KeyRange.all(), ScanDirection.FORWARD)) {
-      while (cursor.next()) {
+      if (!cursor.next()) {
+        // Left out, so that a release without this keyspace can restore the checkpoint.
+        return;
+      }
+      out.writeUTF(keyspace.name());
+      do {
         out.writeInt(cursor.key().length);
         out.writeInt(cursor.value().length);
         out.write(cursor.key());
         out.write(cursor.value());
-      }
+      } while (cursor.next());
     }
     out.writeInt(-1);
   }

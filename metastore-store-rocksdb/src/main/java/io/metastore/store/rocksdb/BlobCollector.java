@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
@@ -27,7 +28,8 @@ final class BlobCollector {
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private record Family(ColumnFamilyHandle handle, HiddenGarbage hidden) {}
+  /** A column family with blob files, and the size of its garbage at the last look. */
+  private record Family(ColumnFamilyHandle handle, HiddenGarbage hidden, AtomicLong garbageBytes) {}
 
   /** Rule for the number of the oldest files that should still be emptied. */
   private interface Goal {
@@ -56,7 +58,9 @@ final class BlobCollector {
     this.families =
         database.blobFamilies().stream()
             .filter(handle -> database.isWritable())
-            .map(handle -> new Family(handle, new HiddenGarbage(System.nanoTime())))
+            .map(
+                handle ->
+                    new Family(handle, new HiddenGarbage(System.nanoTime()), new AtomicLong()))
             .toList();
   }
 
@@ -78,7 +82,9 @@ final class BlobCollector {
       nextLookNanos = now + LOOK_NANOS;
       for (Family family : families) {
         BlobSpace space = space(family);
-        if (isDue(space) || isMergeDue(family, space)) {
+        boolean changed =
+            family.garbageBytes().getAndSet(space.garbageBytes()) != space.garbageBytes();
+        if ((changed && space.hasMuchGarbage()) || isDue(space) || isMergeDue(family, space)) {
           // A platform thread for long native calls. An engine has no scope; its gate waits
           // instead.
           Thread.ofPlatform().name("rocksdb-collect").daemon().start(this::run);
@@ -99,6 +105,17 @@ final class BlobCollector {
 
   private boolean isDue(BlobSpace space) {
     return space.files() > 0 && space.isDue(freeBytes(), limits);
+  }
+
+  private long dueFiles(Family family, BlobSpace space) throws RocksDBException {
+    if (isDue(space)) {
+      return space.files();
+    }
+    return space.hasMuchGarbage() ? files(family).countCheap(space.tableBytes()) : 0;
+  }
+
+  private GarbageFiles files(Family family) throws RocksDBException {
+    return GarbageFiles.of(database.rocks(), family.handle());
   }
 
   private boolean isMergeDue(Family family, BlobSpace space) throws RocksDBException {
@@ -126,7 +143,7 @@ final class BlobCollector {
         if (isMergeDue(family, space(family))) {
           hadRoom &= merge(family.handle());
         }
-        hadRoom &= collect(family, space -> isDue(space) ? space.files() : 0);
+        hadRoom &= collect(family, space -> dueFiles(family, space));
       }
       done = hadRoom;
     } catch (RocksDBException | IOException | StorageException e) {
@@ -175,10 +192,8 @@ final class BlobCollector {
   boolean erase() throws RocksDBException, IOException {
     boolean done = true;
     for (Family family : families) {
-      long last = GarbageFiles.of(database.rocks(), family.handle()).newestWithGarbage();
-      done &=
-          collect(
-              family, space -> GarbageFiles.of(database.rocks(), family.handle()).countUpTo(last));
+      long last = files(family).newestWithGarbage();
+      done &= collect(family, space -> files(family).countUpTo(last));
     }
     return done;
   }

@@ -47,6 +47,11 @@ record BlobSpace(long files, long bytes, long garbageBytes, long tableBytes) {
     return bytes - garbageBytes;
   }
 
+  /** Returns true if there is enough garbage to look for files that are cheap to empty. */
+  boolean hasMuchGarbage() {
+    return garbageBytes > GARBAGE_BYTES_FREE;
+  }
+
   /** Returns true if a collection is due without a request, on a disk with so many free bytes. */
   boolean isDue(long freeBytes, SpaceLimits limits) {
     long live = liveBlobBytes() + tableBytes;

@@ -98,6 +98,25 @@ final class BlobCollectorTest {
     }
   }
 
+  /** The garbage is less than 64 MiB plus 40 % of the data. */
+  @Test
+  @Tag("long")
+  void oldFilesThatAreNearlyDeadAreEmptiedEarly() throws Exception {
+    try (BlobFileEngine engine = BlobStores.open(store)) {
+      WriteBatch deletes = new WriteBatch();
+      for (int n = 0; n < 160; n++) {
+        put(engine, n, value(n, (int) MIB));
+        if (n < 80 && n % 16 != 0) {
+          deletes.delete(Keyspace.CURRENT, key(n));
+        }
+      }
+      engine.flush();
+      engine.commit(deletes);
+      engine.flush();
+      TestThreads.await("free space", () -> engine.sizes().totalBytes() < 135 * MIB);
+    }
+  }
+
   @Test
   @Tag("long")
   void manySmallFilesAreJoined() throws Exception {

@@ -123,7 +123,7 @@ final class BlobFilesTest {
       changed[BYTES / 2] ^= 1;
       Files.write(file, changed);
       try (StorageView view = engine.view()) {
-        Executable read = () -> view.getAll(Keyspace.CURRENT, List.of(key(1), key(2)));
+        Executable read = () -> view.getAll(Keyspace.CURRENT, List.of(key(2), key(1)));
         assertTrue(assertThrows(StorageException.class, read).isDamage());
       }
     }

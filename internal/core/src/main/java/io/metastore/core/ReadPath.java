@@ -97,7 +97,7 @@ record ReadPath(
     // An older version is found by a scan, for which the engine has no hint.
     byte[] key = get.getKey().toByteArray();
     return get.getRevision() <= 0
-        && (get.getKeysOnly() || get.getCountOnly()
+        && ((get.getKeysOnly() || get.getCountOnly())
             ? view.isCached(Keyspace.CURRENT, key)
             : SeparateValues.isCached(view, key));
   }

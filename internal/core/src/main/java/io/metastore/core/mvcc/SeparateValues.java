@@ -86,7 +86,8 @@ public final class SeparateValues {
     Revision revision = header.modRevision();
     StorageException damage =
         StorageException.damage(
-            ("the stored value of revision %d is damaged: %s; replace the store by a copy from another member, or restore a backup")
+            ("the stored value of revision %d is damaged: %s; replace this member,"
+                    + " or restore a backup")
                 .formatted(revision.main(), problem),
             null);
     if (view instanceof DamageListener listener) {

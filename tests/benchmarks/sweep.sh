@@ -59,12 +59,12 @@ for server in "${servers[@]}"; do
     check_start_cache "$server"
   fi
   # The leader comes last, so that a client that uses one endpoint gets a follower on each server.
-  order=$(targets) leads=$(leader)
-  [[ $TARGET != all ]] || order="$(grep -vx "$leads" <<<"$order" || true) $leads"
+  asked=$(targets) leads=$(leader)
+  [[ $TARGET != all ]] || asked="$(grep -vx "$leads" <<<"$asked" || true) $leads"
   command=SERVER_$server
   client=${!command%% serve*}
   # shellcheck disable=SC2086  # the members are meant to be split into words
-  subjects+=("$server" "$(endpoints $order)" "$client")
+  subjects+=("$server" "$(endpoints $asked)" "$client")
 done
 
 # With a server's options, the JVM compiles the clients sooner. They are on the class path.

@@ -85,14 +85,14 @@ final class Members {
               () ->
                   ClientCalls.blockingServerStreamingCall(
                       next(channels), method.descriptor, CallOptions.DEFAULT, request));
-      return new Rpc.Responses(() -> responses.hasNext() ? responses.next() : null, context::close);
+      return new Rpc.Responses(() -> responses.hasNext() ? responses.next() : null, context);
     };
   }
 
   Rpc gateway() {
     return (method, request) -> {
       BufferedReader lines = lines("POST", "/v3/" + method.path, JsonWriter.message(request));
-      return new Rpc.Responses(() -> parse(method, lines.readLine()), lines::close);
+      return new Rpc.Responses(() -> parse(method, lines.readLine()), lines);
     };
   }
 

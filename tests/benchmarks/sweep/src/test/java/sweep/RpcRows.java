@@ -190,8 +190,9 @@ final class RpcRows extends Rows {
         compare { key: '/mutex/a' target: CREATE create_revision: 0 }
         success { request_put { key: '/mutex/a' lease: %d } }
         success { request_range { %s limit: 1 sort_target: CREATE sort_order: ASCEND } }
-        """;
-    return both(s, TXN, txn.formatted(s.lease(), prefix("/mutex")), DELETE, "key: '/mutex/a'");
+        """
+            .formatted(s.lease(), prefix("/mutex"));
+    return both(s, TXN, txn, DELETE, "key: '/mutex/a'");
   }
 
   private Row.Step campaign(Subject s) throws Exception {
@@ -205,13 +206,17 @@ final class RpcRows extends Rows {
   /** Adds a job, and takes the first one that no other client takes. */
   private void queue(Rpc rpc) throws Exception {
     rpc.send(PUT, put("/queue/" + jobs.incrementAndGet(), SMALL));
-    String take =
-        "compare { key: '%s' result: GREATER version: 0 } success { request_delete_range { key: '%s' } }";
-    String first;
+    String take;
     do {
       var list = (RangeResponse) rpc.send(RANGE, prefix("/queue") + "limit: 1");
-      first = list.getKvs(0).getKey().toStringUtf8();
-    } while (!((TxnResponse) rpc.send(TXN, take.formatted(first, first))).getSucceeded());
+      String first = list.getKvs(0).getKey().toStringUtf8();
+      take =
+          """
+          compare { key: '%s' result: GREATER version: 0 }
+          success { request_delete_range { key: '%s' } }
+          """
+              .formatted(first, first);
+    } while (!((TxnResponse) rpc.send(TXN, take)).getSucceeded());
   }
 
   private Row.Step getWithToken(Subject s) throws Exception {

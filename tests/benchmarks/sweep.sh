@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Times each feature through each interface that offers it, beside etcd, and prints a Markdown table with the worst
-# ratios first. It takes about four minutes, and needs etcd and etcdctl on the PATH. Build the distribution first.
+# ratios first. It takes about four minutes, and needs etcd 3.7 and etcdctl on the PATH. Build the distribution first.
 #
 #   tests/benchmarks/sweep.sh > table.md
 #   ROWS='^grpc: lock' ROUNDS=9 MEASURED=1000 tests/benchmarks/sweep.sh

@@ -32,6 +32,8 @@ final class SweepScriptIT {
     settings.put("BENCH", String.join(" ", Command.metastore("bench")));
     settings.put("WORK", folder.toString());
     settings.put("PORT", Integer.toString(RealLoadsScriptIT.firstOfConsecutivePorts()));
+    // The gateway of etcd 3.4 lacks this call.
+    settings.put("ROWS", "^(?!gateway: hash)");
     List.of("MEMBERS", "ROUNDS", "WARM_UP", "MEASURED").forEach(name -> settings.put(name, "1"));
 
     Command run = Command.run(folder, settings, SCRIPT);

@@ -101,7 +101,8 @@ function Traffic({ by }) {
   const sorted = (/** @type {Row[]} */ rows) => (measure ? [...rows].sort((a, b) => b[measure] - a[measure]) : rows);
   /** @param {AbortSignal} signal @returns {Promise<Report>} */
   const read = (signal) => get('../top', signal);
-  return loaded(useLoad(read, [], useTick(REFRESH_MILLIS)), ({ total, missing, users, callers, hosts, prefixes, watches }) => html`
+  const load = useLoad(read, [], useTick(REFRESH_MILLIS));
+  return loaded(load, ({ total, missing, users, callers, hosts, prefixes, watches }) => html`
     ${missing.map(({ member, reason }) => html`
       <${Notice} tone="warning" title="Member ${member} ${reason}">Its clients are missing here.<//>
     `)}

@@ -26,6 +26,6 @@ final class Defragmentation {
             .thenCompose(parts.maintenance().compactor()::whenPurged)
             .thenCompose(purged -> quota.reclaimSpace());
     // A failure of the engine's merges after the answer also fails its next commit.
-    return full ? erased : erased.applyToEither(impatience, done -> done);
+    return full ? erased : erased.applyToEither(impatience, done -> null);
   }
 }

@@ -33,7 +33,6 @@ final class BlobFingerprints {
   private static final Logger LOG = LoggerFactory.getLogger(BlobFingerprints.class);
   private static final String LIST = "BLOBS";
   private static final String NEW_LIST = "BLOBS.new";
-  private static final IntPredicate ANY_FAMILY = id -> true;
 
   /** Limit of an update for the files of earlier runs, which the kernel may not have cached. */
   private static final long EARLIER_BYTES_MAX = 32L << 20;
@@ -94,10 +93,10 @@ final class BlobFingerprints {
 
   private boolean isWrong(Path file, Entry entry) {
     try {
-      if (matches(file, BlobFile.fingerprint(file, ANY_FAMILY))) {
+      if (matches(file, BlobFile.fingerprint(file, anyFamily -> true))) {
         return false;
       }
-      return BlobFile.verify(file, ANY_FAMILY) != entry.fingerprint();
+      return BlobFile.verify(file, anyFamily -> true) != entry.fingerprint();
     } catch (RocksDBException damaged) {
       // A damaged file stays, for its other values. Reads and the verification report the damage.
       return false;

@@ -27,7 +27,8 @@ public final class EngineCheck {
   private EngineCheck() {}
 
   /**
-   * Creates a store in a temporary directory, writes, flushes, opens the store again and reads.
+   * Creates a store in a temporary directory, writes to each keyspace, flushes, opens the store
+   * again and reads.
    *
    * @return the reason why the engine does not work, in one line; empty if it works
    * @throws IOException if the temporary directory cannot be created or deleted
@@ -38,7 +39,9 @@ public final class EngineCheck {
       StorageOptions options = StorageOptions.of(Files.createDirectory(directory.resolve("store")));
       try (StorageEngine engine = provider.open(options)) {
         WriteBatch batch = new WriteBatch();
-        batch.put(Keyspace.CURRENT, KEY, VALUE);
+        for (Keyspace keyspace : Keyspace.values()) {
+          batch.put(keyspace, KEY, VALUE);
+        }
         engine.commit(batch);
         checkHolds(engine);
         engine.flush();
@@ -57,9 +60,11 @@ public final class EngineCheck {
 
   private static void checkHolds(StorageEngine engine) {
     try (StorageView view = engine.view()) {
-      Optional<byte[]> value = view.get(Keyspace.CURRENT, KEY);
-      if (value.isEmpty() || !Arrays.equals(value.get(), VALUE)) {
-        throw new StorageException("what was committed is not read back");
+      for (Keyspace keyspace : Keyspace.values()) {
+        Optional<byte[]> value = view.get(keyspace, KEY);
+        if (value.isEmpty() || !Arrays.equals(value.get(), VALUE)) {
+          throw new StorageException("what was committed is not read back");
+        }
       }
     }
   }

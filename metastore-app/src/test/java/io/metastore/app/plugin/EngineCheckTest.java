@@ -2,12 +2,15 @@ package io.metastore.app.plugin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageOptions;
+import io.metastore.api.storage.WriteBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -15,6 +18,8 @@ import java.util.ServiceLoader;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class EngineCheckTest {
   /** Provider of the memory engine whose method {@code open} each test replaces. */
@@ -86,6 +91,39 @@ final class EngineCheckTest {
         };
     assertEquals(Optional.of("what was committed is not read back"), EngineCheck.failure(forgets));
     assertEquals(2, opens.get());
+  }
+
+  /** Such an engine would stop all members at the first write to that keyspace. */
+  @ParameterizedTest
+  @EnumSource
+  void engineThatLacksAKeyspaceIsFound(Keyspace lacking) throws Exception {
+    assertEquals(
+        Optional.of("no table for " + lacking), failure(engine -> without(lacking, engine)));
+  }
+
+  private static StorageEngine without(Keyspace lacking, StorageEngine engine) {
+    WriteBatch.Visitor refusal =
+        new WriteBatch.Visitor() {
+          @Override
+          public void put(Keyspace keyspace, byte[] key, byte[] value) {
+            if (keyspace == lacking) {
+              throw new StorageException("no table for " + keyspace);
+            }
+          }
+
+          @Override
+          public void delete(Keyspace keyspace, byte[] key) {}
+        };
+    return (StorageEngine)
+        Proxy.newProxyInstance(
+            StorageEngine.class.getClassLoader(),
+            new Class<?>[] {StorageEngine.class},
+            (proxy, method, arguments) -> {
+              if (method.getName().equals("commit")) {
+                ((WriteBatch) arguments[0]).forEach(refusal);
+              }
+              return method.invoke(engine, arguments);
+            });
   }
 
   private static Path create(Path directory) {

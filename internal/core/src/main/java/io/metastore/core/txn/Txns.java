@@ -2,6 +2,7 @@ package io.metastore.core.txn;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.core.message.Compare;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.DeleteRangeResponse;
 import io.metastore.core.message.KeyValue;
@@ -50,6 +51,7 @@ public final class Txns {
                     RangeRequest.newBuilder()
                         .setKey(compare.getKey())
                         .setRangeEnd(compare.getRangeEnd())
+                        .setKeysOnly(compare.getTarget() != Compare.CompareTarget.VALUE)
                         .build());
     return Stream.concat(compared, operations(request).map(RequestOp::getRequestRange)).toList();
   }

@@ -24,7 +24,9 @@ import io.metastore.core.message.MirrorClear;
 import io.metastore.core.message.MirrorCommand;
 import io.metastore.core.message.MirrorPiece;
 import io.metastore.core.message.Proposal;
+import io.metastore.core.message.TxnRequest;
 import io.metastore.core.mvcc.range.RangeReader;
+import io.metastore.core.txn.Txns;
 import io.metastore.core.value.PackedValue;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -120,6 +122,17 @@ final class SeparateValuesTest {
     assertTrue(
         new ScanProbe(store.view().view())
             .fits(List.of(Texts.everything().setKeysOnly(true).build())));
+  }
+
+  @Test
+  void conditionOnARevisionOfLargeValuesIsShort() {
+    store.drain(Texts.finalizeUpgrade(), Texts.put("a", LARGE.repeat(400)));
+    assertTrue(isShort(Ops.txn().addCompare(Ops.isAbsent("a")).build()));
+    assertFalse(isShort(Ops.txn().addCompare(Ops.hasValue("a", LARGE)).build()));
+  }
+
+  private boolean isShort(TxnRequest txn) {
+    return new ScanProbe(store.view().view()).fits(Txns.reads(txn));
   }
 
   private void damage(long revision, String how) {

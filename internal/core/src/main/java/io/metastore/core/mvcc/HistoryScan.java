@@ -134,7 +134,6 @@ public final class HistoryScan implements KeyScan {
     for (VersionKey version = pending;
         version != null && Arrays.equals(version.userKey(), key);
         version = pending) {
-
       if (++steps > STEPS_MAX) {
         if (wanted) {
           record = findVersion(view, key, revision, part);

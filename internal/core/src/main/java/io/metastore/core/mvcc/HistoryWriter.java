@@ -98,7 +98,6 @@ public final class HistoryWriter {
         keys--;
       }
     } else {
-
       view.put(Keyspace.CURRENT, key, record(version, revision).encoded());
       leases.move(key, oldLease, existing(added.getLease()));
       keys += previous == null ? 1 : 0;

@@ -44,7 +44,6 @@ public final class KeyCommands {
   public static PutResponse.Builder put(MvccWriter writer, PutRequest request) {
     byte[] key = request.getKey().toByteArray();
     Optional<KeyRecord> previous = writer.current(key);
-
     long lease = request.getIgnoreLease() ? previous.orElseThrow().lease() : request.getLease();
     Optional<PackedValue> packed = PackedPuts.packed(request);
     if (request.getIgnoreValue()) {

@@ -61,7 +61,6 @@ public abstract class KeyEvent {
   }
 
   private Event plain() {
-
     return put
         ? Event.newBuilder().setType(Event.EventType.PUT).setKv(written()).build()
         : Event.newBuilder()

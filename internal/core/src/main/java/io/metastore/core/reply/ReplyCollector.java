@@ -141,7 +141,6 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
       long limit = request.getLimit() > 0 ? request.getLimit() - read : 0;
       return request.toBuilder().setKey(next.key()).setLimit(limit).build();
     }
-
     held.release(counted(inlineBytes) - counted(before));
     inlineBytes = before;
     return request;

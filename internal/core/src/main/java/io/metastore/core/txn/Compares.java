@@ -11,7 +11,6 @@ import java.util.List;
 
 /** Evaluation of a transaction's conditions. */
 final class Compares {
-
   private Compares() {}
 
   /** Returns true if all conditions hold, or if there are none. */

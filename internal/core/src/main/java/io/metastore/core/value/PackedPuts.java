@@ -43,11 +43,6 @@ public final class PackedPuts {
     return put.getMetastoreLength() == 0 ? put.getValue().size() : put.getMetastoreLength();
   }
 
-  /** Returns the value that the client has sent. */
-  public static ByteString value(PutRequest put) {
-    return packed(put).map(PackedValue::unpack).orElse(put.getValue());
-  }
-
   /** Returns the value that the mirror's source has. */
   public static ByteString value(BackupVersion version) {
     return packed(version).map(PackedValue::unpack).orElse(version.getKeyValue().getValue());

@@ -165,7 +165,6 @@ public final class ReadableStore {
    * needs only the file with its key.
    */
   private void copyByName(Set<byte[]> keys, StoreWriter writer) throws IOException {
-
     for (byte[] key : keys) {
       Optional<byte[]> record = Optional.empty();
       try {

@@ -196,6 +196,7 @@ public final class RemoteCluster implements AutoCloseable {
       boolean hopeless =
           ofTls >= options.endpoints().size() || now - started > FIRST_ANSWER.toNanos();
       if (!isTransient(status) || (!answered && hopeless)) {
+        boolean denied = wantsLogin(status) || code(status) == ErrorCode.PERMISSION_DENIED;
         throw new ClusterException(
             "the "
                 + name
@@ -203,7 +204,7 @@ public final class RemoteCluster implements AutoCloseable {
                 + endpoint()
                 + (isTransient(status) ? " does not answer: " : " refuses: ")
                 + RemoteMember.reason(status)
-                + (wantsLogin(status) ? "; it needs a user with the role root" : ""),
+                + (denied ? "; it needs a user with the role root" : ""),
             code(status));
       }
       boolean closed = !answered && obstacle == Obstacle.CLOSED_PORT;

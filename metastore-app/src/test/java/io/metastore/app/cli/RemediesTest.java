@@ -100,6 +100,7 @@ final class RemediesTest {
           "auth disable",
           "upgrade status",
           "upgrade finalize",
+          "migrate --from URL --from-user #:pw --unfence",
           "bench put --total 1 --warmup 0s --endpoints URL --user #:pw");
 
   /** Commands that any user may run. */
@@ -113,13 +114,10 @@ final class RemediesTest {
           "auth status",
           "lease grant 1h");
 
-  /**
-   * Commands that ask no cluster, and {@code migrate}, which needs two. The other loads of bench
-   * have the remedy of {@code bench put}.
-   */
+  /** Commands that ask no cluster. The other loads of bench have the remedy of {@code put}. */
   private static final Pattern NOT_RUN =
       Pattern.compile(
-          "(serve|etcd|dev|engines|context|completion|version|help|bench|migrate"
+          "(serve|etcd|dev|engines|context|completion|version|help|bench"
               + "|snapshot (status|restore|verify|promote))( .*)?");
 
   private static final Pattern REMEDY = Pattern.compile("`metastore ([^`]*)`");

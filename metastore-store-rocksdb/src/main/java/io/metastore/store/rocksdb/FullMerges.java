@@ -63,7 +63,9 @@ final class FullMerges {
     running.lock();
     try {
       next.set(null);
-      merge();
+      if (merge() && !gate.isClosed()) {
+        LOG.info("removed data is erased from the files in {}", directory);
+      }
       merged.complete(null);
     } catch (RuntimeException e) {
       if (gate.isClosed()) {
@@ -76,21 +78,25 @@ final class FullMerges {
     }
   }
 
-  private void merge() {
+  /** Returns true if all that was removed before this call is erased. */
+  boolean merge() {
     if (!gate.tryEnter()) {
-      return;
+      return false;
     }
     try {
+      long sequence = database.rocks().getLatestSequenceNumber();
       flush.run();
-      boolean complete = true;
+      // After the flush, which short reads do not outlast.
+      boolean complete = !database.hasViewBefore(sequence);
+      if (!complete) {
+        LOG.info("removed data that a running list or backup can see stays in {}", directory);
+      }
       for (ColumnFamilyHandle family : database.families()) {
         complete &= blobs.merge(family);
       }
       // Only these merges have told RocksDB which values in its blob files are dead.
       complete &= blobs.erase();
-      if (complete && !gate.isClosed()) {
-        LOG.info("removed data is erased from the files in {}", directory);
-      }
+      return complete;
     } catch (IOException e) {
       throw new StorageException(
           "cannot write " + directory + " (" + e + "); free space or make it writable", e);

@@ -1,5 +1,6 @@
 package io.metastore.store.rocksdb;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.storage.Keyspace;
@@ -12,6 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDB;
+import org.rocksdb.Snapshot;
 
 /** Test of the merges that free space on request. */
 final class FullMergesTest {
@@ -41,5 +44,28 @@ final class FullMergesTest {
       late = CompletableFuture.allOf(first, engine.reclaimSpace());
     }
     late.get(2, TimeUnit.MINUTES);
+  }
+
+  @Test
+  void aValueThatAViewKeepsIsNotReportedAsErased() throws Exception {
+    RocksDbSettings settings = RocksDbSettings.of(StorageOptions.of(folder));
+    try (Database database = Database.open(folder, settings, /* create= */ true)) {
+      Gate gate = new Gate(() -> {});
+      BlobCollector blobs = new BlobCollector(folder, database, BlobFingerprints.of(folder), gate);
+      FullMerges merges = new FullMerges(folder, database, gate, () -> {}, blobs);
+      RocksDB rocks = database.rocks();
+      rocks.put(database.options().write(), BlobStores.key(1), BlobStores.value(1, 100));
+      Snapshot before = rocks.getSnapshot();
+      rocks.delete(database.options().write(), BlobStores.key(1));
+      Snapshot after = rocks.getSnapshot();
+      boolean erasedWithBoth = merges.merge();
+      rocks.releaseSnapshot(before);
+      boolean erasedWithLater = merges.merge();
+      rocks.releaseSnapshot(after);
+
+      assertFalse(erasedWithBoth);
+      assertTrue(erasedWithLater);
+      assertTrue(merges.merge());
+    }
   }
 }

@@ -1,23 +1,34 @@
 package io.metastore.app.plugin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.storage.Cursor;
+import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
+import io.metastore.api.storage.ScanDirection;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageOptions;
+import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
+import io.metastore.raft.options.EngineOptions;
+import io.metastore.raft.options.StartException;
+import io.metastore.support.ForwardingEngine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -124,6 +135,45 @@ final class EngineCheckTest {
               }
               return method.invoke(engine, arguments);
             });
+  }
+
+  @Test
+  void engineWithoutAKeyspaceStartsNoMember(@TempDir Path store) throws Exception {
+    UnaryOperator<StorageEngine> outdated =
+        engine ->
+            new ForwardingEngine(engine) {
+              @Override
+              public StorageView view() {
+                return new WithoutValues(super.view());
+              }
+            };
+    EngineOptions options = new EngineOptions(new Changed(outdated), Map.of());
+    StartException refusal = assertThrows(StartException.class, () -> options.open(store).close());
+    assertTrue(refusal.toString().contains("cannot read the keyspace VALUES"), refusal::toString);
+  }
+
+  private record WithoutValues(StorageView view) implements StorageView {
+    @Override
+    public Optional<byte[]> get(Keyspace keyspace, byte[] key) {
+      return view.get(known(keyspace), key);
+    }
+
+    @Override
+    public Cursor scan(Keyspace keyspace, KeyRange range, ScanDirection direction) {
+      return view.scan(known(keyspace), range, direction);
+    }
+
+    private static Keyspace known(Keyspace keyspace) {
+      if (keyspace == Keyspace.VALUES) {
+        throw new IllegalStateException("no table " + keyspace);
+      }
+      return keyspace;
+    }
+
+    @Override
+    public void close() {
+      view.close();
+    }
   }
 
   private static Path create(Path directory) {

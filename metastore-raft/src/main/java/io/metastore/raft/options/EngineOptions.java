@@ -2,10 +2,12 @@ package io.metastore.raft.options;
 
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
+import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageOptions;
+import io.metastore.api.storage.StorageView;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -36,8 +38,11 @@ public record EngineOptions(StorageEngineProvider provider, Map<String, String> 
   public StorageEngine open(Path store, long memoryBytes) throws StartException {
     long share = new MemoryBudget(memoryBytes).bytes(MemoryShare.ENGINE);
     try {
-      return provider.open(
-          new StorageOptions(store, settings, DescriptorShares.ofProcess().engine(), share));
+      StorageEngine engine =
+          provider.open(
+              new StorageOptions(store, settings, DescriptorShares.ofProcess().engine(), share));
+      requireValues(engine);
+      return engine;
     } catch (StorageException e) {
       throw unusable(e);
     } catch (IllegalArgumentException e) {
@@ -47,6 +52,28 @@ public record EngineOptions(StorageEngineProvider provider, Map<String, String> 
           "storage",
           provider.name(),
           "cannot be used: it was built for another release of MetaStore or of Java (" + e + ")",
+          e);
+    }
+  }
+
+  /**
+   * Closes and refuses an engine with a fixed list of keyspaces. It would otherwise stop all
+   * members at the first large value after the upgrade is final, when no way leads back.
+   */
+  private void requireValues(StorageEngine engine) throws StartException {
+    try (StorageView view = engine.view()) {
+      var unused = view.get(Keyspace.VALUES, new byte[1]);
+    } catch (StorageException unreadable) {
+      // A store that cannot be read may still be repaired.
+      return;
+    } catch (LinkageError | RuntimeException e) {
+      engine.close();
+      throw new StartException(
+          "storage",
+          provider.name(),
+          "cannot read the keyspace VALUES ("
+              + e
+              + "); install a version of the engine that has it",
           e);
     }
   }

@@ -31,6 +31,12 @@ public final class Main {
 
   /** Runs one command and ends the process with its exit code. */
   public static void main(String[] args) {
+    prepare();
+    System.exit(run(args));
+  }
+
+  /** Makes the settings of the whole process. */
+  static void prepare() {
     Carriers.claim();
     Security.setProperty("networkaddress.cache.ttl", ADDRESS_SECONDS);
     Security.setProperty("networkaddress.cache.negative.ttl", NO_ADDRESS_SECONDS);
@@ -40,12 +46,11 @@ public final class Main {
     // Numbers in messages have the same format in every locale. Not the root locale: libraries of
     // plug-ins, such as Derby, need a language.
     Locale.setDefault(Locale.US);
-    System.exit(run(args));
   }
 
   // After a failed start, threads may still run and keep the process alive. The caller ends it.
   @SuppressWarnings("CatchAndPrintStackTrace")
-  private static int run(String[] args) {
+  static int run(String[] args) {
     try {
       return CommandLineInterface.run(args, System.out, StandardStreams.ofProcess(System.err));
     } catch (RuntimeException | Error e) {

@@ -324,6 +324,10 @@ final class ClientIT {
         tar xzf '%s.tar.gz' -C 'other place'
         test -f 'other place'/*/cache/client.jars
         METASTORE_JAVA_CLIENT_OPTS=-XX:AOTMode=on 'other place'/*/bin/metastore get /cached
+        export METASTORE_JAVA_CLIENT_OPTS=-Xlog:class+load:file=loaded
+        'other place'/*/bin/metastore member list >/dev/null
+        grep -q 'MemberCommand source: shared objects file' loaded || echo ' not in the cache'
+        ! grep -q 'picocli.CommandLine source' loaded || echo ' with picocli'
         """
             .formatted(Command.home());
     assertEquals("yes", bash(environment(), script));

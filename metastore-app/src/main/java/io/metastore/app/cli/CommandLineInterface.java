@@ -19,7 +19,7 @@ import io.metastore.raft.options.StartException;
 import io.metastore.raft.options.SystemText;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.command.ClientCommands;
-import io.metastore.tools.command.QuickGet;
+import io.metastore.tools.command.QuickCommands;
 import io.metastore.tools.operation.MigrateCommand;
 import io.metastore.tools.operation.UpgradeCommand;
 import io.metastore.tools.terminal.CommandFailure;
@@ -53,6 +53,9 @@ public final class CommandLineInterface {
       Pattern.compile(
           "--(context|endpoints|user|password|password-file|cacert|cert|key|command-timeout)(=.*)?");
 
+  /** Commands that leave the flags of the connection to their subcommands. */
+  private static final List<String> GROUPS = List.of("snapshot", "upgrade", "bench");
+
   private CommandLineInterface() {}
 
   /**
@@ -82,10 +85,13 @@ public final class CommandLineInterface {
     String[] normal = normalize(args);
     OptionalInt quick;
     try {
-      quick = QuickGet.run(normal, streams);
+      quick = QuickCommands.run(normal, streams);
     } catch (IOException e) {
       streams.err().println(SafeText.of("metastore: " + FileErrors.describe(e)));
-      return ExitCodes.FAILED;
+      return failureCode(e);
+    } catch (CommandFailure e) {
+      streams.err().println(SafeText.of("metastore: " + firstLine(e)));
+      return e.exitCode();
     }
     if (quick.isPresent()) {
       return quick.getAsInt();
@@ -188,14 +194,14 @@ public final class CommandLineInterface {
    * connection before the command, which are moved behind it.
    */
   static String[] normalize(String[] args) {
-    int command = 0;
-    while (command < args.length && CONNECTION_FLAG.matcher(args[command]).matches()) {
-      command += args[command].contains("=") ? 1 : 2;
-    }
-    if (command > 0 && command < args.length && !args[command].startsWith("-")) {
-      List<String> moved = new ArrayList<>(List.of(args));
-      moved.addFirst(moved.remove(command));
-      return moved.toArray(String[]::new);
+    List<String> moved = new ArrayList<>(List.of(args));
+    if (pullCommand(moved, 0)) {
+      if (GROUPS.contains(moved.getFirst())) {
+        pullCommand(moved, 1);
+      }
+      if (!moved.equals(List.of(args))) {
+        return moved.toArray(String[]::new);
+      }
     }
     List<String> normal = new ArrayList<>();
     boolean help = args.length > 0 && List.of("-h", "--help", "-V", "--version").contains(args[0]);
@@ -209,6 +215,22 @@ public final class CommandLineInterface {
       normal.add(serve && oneDash(arg) ? "-" + arg : arg);
     }
     return normal.toArray(String[]::new);
+  }
+
+  /**
+   * Moves the word that follows the flags of the connection at an index before these flags. Returns
+   * false if there is no such word.
+   */
+  private static boolean pullCommand(List<String> args, int index) {
+    int command = index;
+    while (command < args.size() && CONNECTION_FLAG.matcher(args.get(command)).matches()) {
+      command += args.get(command).contains("=") ? 1 : 2;
+    }
+    if (command >= args.size() || args.get(command).startsWith("-")) {
+      return false;
+    }
+    args.add(index, args.remove(command));
+    return true;
   }
 
   private static boolean oneDash(String arg) {
@@ -281,17 +303,20 @@ public final class CommandLineInterface {
       return failure.exitCode();
     }
     if (e instanceof IOException failure) {
-      String reason = FileErrors.describe(failure);
-      report(command, reason);
-      if (failure instanceof BackupException refusal) {
-        return refusal.isNewerFormat() ? ExitCodes.USAGE : ExitCodes.DATA;
-      }
-      if (failure instanceof FileAlreadyExistsException) {
-        return ExitCodes.USAGE;
-      }
-      return FileErrors.saysFull(reason) ? ExitCodes.DISK : ExitCodes.FAILED;
+      report(command, FileErrors.describe(failure));
+      return failureCode(failure);
     }
     throw e;
+  }
+
+  private static int failureCode(IOException failure) {
+    if (failure instanceof BackupException refusal) {
+      return refusal.isNewerFormat() ? ExitCodes.USAGE : ExitCodes.DATA;
+    }
+    if (failure instanceof FileAlreadyExistsException) {
+      return ExitCodes.USAGE;
+    }
+    return FileErrors.saysFull(FileErrors.describe(failure)) ? ExitCodes.DISK : ExitCodes.FAILED;
   }
 
   /** Returns the exit code of a server that cannot start. */

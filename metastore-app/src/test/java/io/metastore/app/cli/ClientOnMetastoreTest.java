@@ -176,7 +176,7 @@ final class ClientOnMetastoreTest extends ClientClusterContract {
     String script = Files.readString(Path.of("../bin/metastore"));
     String help = run("--help").ok();
     for (String name : names) {
-      assertTrue(script.contains(" " + name + " |"), name);
+      assertTrue(script.contains(" " + name + " |") || script.contains("| " + name + ")"), name);
       assertTrue(help.contains("\n  " + name + " "), name);
       assertTrue(run(name + " --help").ok().startsWith("Usage: metastore " + name), name);
     }

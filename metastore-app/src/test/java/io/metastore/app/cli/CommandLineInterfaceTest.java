@@ -59,6 +59,12 @@ final class CommandLineInterfaceTest {
         "-h|-h",
         "version|version",
         "bench -name|bench -name",
+        "--user u get k|get --user u k",
+        "--endpoints=x snapshot save f|snapshot save --endpoints=x f",
+        "--user save snapshot --key k save f|snapshot save --user save --key k f",
+        "upgrade --context c status|upgrade status --context c",
+        "--endpoints x bench put --total 1|bench put --endpoints x --total 1",
+        "--endpoints x snapshot --help|snapshot --endpoints x --help",
       })
   void argumentsAreMadeUniform(String typed, String meant) {
     assertArrayEquals(

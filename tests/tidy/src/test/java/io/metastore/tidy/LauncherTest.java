@@ -160,6 +160,25 @@ class LauncherTest {
     assertEquals(plain, machine.run(launcher).output(), "the caller's descriptor");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "--endpoints=x snapshot save f, snapshot save f",
+    "--user get snapshot --key k save f, snapshot save f",
+    "--context c bench put, bench put",
+    "--password a=b --cert=c get k, get k",
+  })
+  void flagsOfTheConnectionDoNotChangeTheJvm(String typed, String plain) throws Exception {
+    Path home = machine.distribution("app", sources);
+    machine.runtime("app/runtime", "25");
+    String launcher = home.resolve("bin/metastore") + " ";
+    assertEquals(
+        machine
+            .run((launcher + plain).split(" "))
+            .output()
+            .replace("Main " + plain, "Main " + typed),
+        machine.run((launcher + typed).split(" ")).output());
+  }
+
   @Test
   void aLinkNamedEtcdStartsThatCommand() throws Exception {
     Path home = machine.distribution("app", sources);

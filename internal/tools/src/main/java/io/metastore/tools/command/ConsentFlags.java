@@ -18,6 +18,10 @@ final class ConsentFlags {
       description = "Do not ask.")
   private boolean yes;
 
+  void give(boolean agreed) {
+    yes = agreed;
+  }
+
   boolean isDryRun() {
     return dryRun;
   }

@@ -28,6 +28,11 @@ final class KeyDeleteCommand extends ConnectedCommand {
   @Mixin private ConsentFlags consent = new ConsentFlags();
   @Mixin private AllFlag all = new AllFlag();
 
+  void select(String key, boolean asPrefix, boolean agreed) {
+    selection.select(key, asPrefix);
+    consent.give(agreed);
+  }
+
   @Override
   String permission() {
     boolean shows = selection.isPrefix() && !consent.isGiven();

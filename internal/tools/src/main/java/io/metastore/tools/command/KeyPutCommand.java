@@ -51,6 +51,11 @@ final class KeyPutCommand extends ConnectedCommand {
           "Write only if the last put was in this revision; 0: only if the key is absent.")
   private @Nullable Long expected;
 
+  void select(String typedKey, @Nullable String typedValue) {
+    key = typedKey;
+    text = typedValue;
+  }
+
   @Override
   String permission() {
     String access = expected == null ? "write" : "readwrite";

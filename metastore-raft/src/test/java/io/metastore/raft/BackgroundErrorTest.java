@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Error of RocksDB that none of our calls gets: it flushes by itself when its buffers are full. */
 class BackgroundErrorTest {
-  private static final String VALUE = "v".repeat(500_000);
+  /** Random, so that it fills the buffers although it is packed. */
+  private static final String VALUE =
+      new Random(1)
+          .ints(500_000, 0, 128)
+          .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+          .toString();
 
   /** Many times the size of the buffers. */
   private static final int WRITES_MAX = 100;
@@ -31,6 +37,8 @@ class BackgroundErrorTest {
     Path lost = temp.resolve("lost");
     List<String> written = new ArrayList<>();
     Node node = Nodes.startReady(options);
+    // The first large value raises the store's format, which would fail before RocksDB does.
+    var unusedFirst = Nodes.get(Nodes.putAsync(node, "first", VALUE));
     // In a directory that is not there, RocksDB can use its open files, but create none.
     Files.move(store, lost);
     assertThrows(

@@ -40,7 +40,7 @@ final class NodePortTest {
         }
       }
     }
-    assertEquals(Set.of("AUTHENTICATE", "MOVE_LEADER"), missing);
+    assertEquals(Set.of("AUTHENTICATE", "MOVE_LEADER", "ROLE_SET_OPERATION"), missing);
   }
 
   @SuppressWarnings("unchecked") // the request has the declared type

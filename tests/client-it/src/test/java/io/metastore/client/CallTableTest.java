@@ -15,6 +15,7 @@ import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.grpc.stub.MirrorGrpc;
 import io.metastore.app.grpc.stub.OverviewGrpc;
 import io.metastore.app.grpc.stub.QuotasGrpc;
+import io.metastore.app.grpc.stub.RolesGrpc;
 import io.metastore.app.grpc.stub.UpgradeGrpc;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.PutRequest;
@@ -65,6 +66,7 @@ final class CallTableTest {
                 ClusterGrpc.getServiceDescriptor(),
                 MaintenanceGrpc.getServiceDescriptor(),
                 AuthGrpc.getServiceDescriptor(),
+                RolesGrpc.getServiceDescriptor(),
                 QuotasGrpc.getServiceDescriptor(),
                 UpgradeGrpc.getServiceDescriptor(),
                 OverviewGrpc.getServiceDescriptor(),
@@ -97,7 +99,8 @@ final class CallTableTest {
             "MEMBER_PROMOTE",
             "MEMBER_UPDATE",
             "MEMBER_REMOVE",
-            "MOVE_LEADER"),
+            "MOVE_LEADER",
+            "ROLE_SET_OPERATION"),
         writes);
   }
 

@@ -35,6 +35,7 @@ public final class SlowDisk extends ForwardingEngine {
   private final Queue<String> stalls = new ConcurrentLinkedQueue<>();
   private volatile Runnable diskRead = () -> {};
   private volatile Consumer<String> beforeGet = key -> {};
+  private volatile Runnable beforeValue = () -> {};
   private volatile boolean slow;
 
   /** Wraps an engine. Reads are fast at first. */
@@ -58,6 +59,11 @@ public final class SlowDisk extends ForwardingEngine {
     stalls.clear();
     diskRead = atMiss;
     slow = true;
+  }
+
+  /** Runs an action before each read of a separate value, on whichever thread reads it. */
+  void beforeEachValue(Runnable action) {
+    beforeValue = action;
   }
 
   /** Makes the gets of some of the engine's keys fail. */
@@ -86,6 +92,9 @@ public final class SlowDisk extends ForwardingEngine {
       @Override
       public Optional<byte[]> get(Keyspace keyspace, byte[] key) {
         beforeGet.accept(new String(key, StandardCharsets.ISO_8859_1));
+        if (keyspace == Keyspace.VALUES) {
+          beforeValue.run();
+        }
         if (slow && !isCached(keyspace, key)) {
           if (Thread.currentThread().getName().startsWith(POOL)) {
             diskRead.run();

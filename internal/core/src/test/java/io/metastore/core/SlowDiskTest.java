@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryBudget;
@@ -18,6 +19,7 @@ import io.metastore.core.apply.LocalProposals;
 import io.metastore.core.apply.StateMachine;
 import io.metastore.core.message.HashKVRequest;
 import io.metastore.core.message.HashRequest;
+import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.Proposal;
@@ -30,8 +32,10 @@ import io.metastore.core.value.PackedValue;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -194,7 +198,8 @@ final class SlowDiskTest {
     separateValues();
     AtomicInteger misses = new AtomicInteger();
     CompletableFuture<Boolean> together = new CompletableFuture<>();
-    rig.disk.slowDown(
+    rig.disk.slowDown(() -> {});
+    rig.disk.beforeEachValue(
         () -> {
           if (misses.incrementAndGet() == 3) {
             together.complete(true);
@@ -206,6 +211,35 @@ final class SlowDiskTest {
       assertEquals(KEYS, list.outline().getKvsCount());
     }
     assertTrue(together.getNow(false));
+  }
+
+  @Test
+  void aLongListIsSentWhileItsLaterValuesAreLoaded() throws Exception {
+    rig.consensus.propose(Texts.finalizeUpgrade(), TIMEOUT).get();
+    for (int i = 0; i < KEYS; i++) {
+      rig.consensus.propose(Texts.put("k" + i, LARGE.repeat(20)), TIMEOUT).get();
+    }
+    CompletableFuture<Void> opened = new CompletableFuture<>();
+    CountDownLatch loads = new CountDownLatch(KEYS);
+    rig.disk.beforeEachValue(
+        () -> {
+          opened.orTimeout(30, TimeUnit.SECONDS).join();
+          loads.countDown();
+        });
+    RangeRequest all = get("k").setRangeEnd(bytes("l")).build();
+    var opening = rig.store.openRange(all, TIMEOUT, ReplyReader.LOCAL);
+    rig.scan();
+    try (var list = opening.get()) {
+      opened.complete(null);
+      assertTrue(loads.await(30, TimeUnit.SECONDS), "the values are loaded before they are read");
+      ByteString.Output sent = ByteString.newOutput();
+      list.writeTo(sent);
+      assertEquals(
+          Collections.nCopies(KEYS, bytes(LARGE.repeat(20))),
+          RangeResponse.parseFrom(sent.toByteString()).getKvsList().stream()
+              .map(KeyValue::getValue)
+              .toList());
+    }
   }
 
   @Test

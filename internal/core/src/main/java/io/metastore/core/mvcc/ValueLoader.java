@@ -25,7 +25,7 @@ public final class ValueLoader {
   private static final Logger LOG = LoggerFactory.getLogger(ValueLoader.class);
 
   /** A batch ends with the entry that reaches this size. */
-  private static final int BATCH_BYTES = 64 << 10;
+  private static final int BATCH_BYTES = 256 << 10;
 
   private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
 

@@ -13,11 +13,9 @@ import io.metastore.core.mvcc.range.RangeScan;
 import io.metastore.core.reply.LargeReplies.Use;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +24,7 @@ import org.jspecify.annotations.Nullable;
  * elements of the repeated field that they belong to.
  *
  * <p>The first pass measures the list. It keeps the pieces if the list is short and there is
- * memory, and a second pass reads them again otherwise. Only a pass that keeps or sends a piece
- * loads its separate values.
+ * memory, and a second pass reads them again otherwise. The first pass loads no separate value.
  *
  * <p>Not thread-safe, but one thread may hand it to another.
  */
@@ -35,10 +32,7 @@ final class DeferredList {
   /** A piece ends with the record that reaches this size. */
   static final int PIECE_BYTES = 256 << 10;
 
-  /**
-   * Length of a step of the first pass that keeps nothing, or that has separate values. Those are
-   * loaded faster if there are many, and have room in the place, whose transfer has not begun.
-   */
+  /** Length of a step of the first pass that keeps nothing, or that passes separate values. */
   private static final int STEP_BYTES = 2 << 20;
 
   /** Longer lists are not kept: the garbage collector would copy them again and again. */
@@ -52,7 +46,7 @@ final class DeferredList {
   private @Nullable PublishedView view;
   // Scan of the running pass; null between passes.
   private @Nullable RangeScan scan;
-  private final Queue<byte[]> kept = new ArrayDeque<>(1);
+  private final KeptPieces kept = new KeptPieces();
   private boolean keeping = true;
   // What the first pass has found so far.
   private long bytes;
@@ -99,7 +93,7 @@ final class DeferredList {
     }
     bytes += size;
     if (scan == null && keeping) {
-      closeView();
+      closeViewIfLoaded();
     }
     return scan == null;
   }
@@ -108,46 +102,52 @@ final class DeferredList {
   private void keep(List<LazyKeyValue> step, long size) {
     keeping = bytes + size <= KEPT_BYTES_MAX && reply.reserve(size, Use.PART_OF_LARGE_REPLY);
     if (keeping) {
-      List<KeyValue> loaded = load(step);
       int from = 0;
       long pieceBytes = 0;
-      for (int to = 1; to <= loaded.size(); to++) {
-        pieceBytes += CodedOutputStream.computeMessageSize(field, loaded.get(to - 1));
-        if (pieceBytes >= PIECE_BYTES || to == loaded.size()) {
-          kept.add(encode(loaded.subList(from, to), pieceBytes));
+      for (int to = 1; to <= step.size(); to++) {
+        pieceBytes += fieldBytes(step.get(to - 1));
+        if (pieceBytes >= PIECE_BYTES || to == step.size()) {
+          keepPiece(List.copyOf(step.subList(from, to)), pieceBytes);
           from = to;
           pieceBytes = 0;
         }
       }
+      kept.loadAhead(view());
     } else {
       kept.clear();
       reply.release(bytes);
     }
   }
 
-  /** Returns false if the rest of a measured list is in memory. */
+  private void keepPiece(List<LazyKeyValue> entries, long size) {
+    PublishedView source = view();
+    if (entries.stream().allMatch(LazyKeyValue::isComplete)) {
+      kept.add(encode(source, entries, size));
+    } else {
+      kept.addUnloaded(() -> encode(source, entries, size));
+    }
+  }
+
+  /** Returns false if the next piece of a measured list is in memory. */
   boolean needsStore() {
-    return view != null;
+    return keeping ? !kept.isNextReady() : view != null;
   }
 
   /** Returns the next piece of a measured list; empty after the last one. */
   byte[] next() {
-    if (!needsStore()) {
-      byte[] piece = kept.isEmpty() ? new byte[0] : kept.remove();
+    if (keeping || view == null) {
+      byte[] piece = kept.next();
       reply.release(piece.length);
+      closeViewIfLoaded();
       return piece;
     }
     List<LazyKeyValue> piece = new ArrayList<>();
     long size = read(PIECE_BYTES, PIECE_BYTES, piece::add);
-    byte[] encoded = encode(load(piece), size);
+    byte[] encoded = encode(view(), piece, size);
     if (scan == null) {
       closeView();
     }
     return encoded;
-  }
-
-  private List<KeyValue> load(List<LazyKeyValue> entries) {
-    return ValueLoader.load(Objects.requireNonNull(view, "view"), entries);
   }
 
   /**
@@ -157,14 +157,13 @@ final class DeferredList {
    */
   private long read(int bytesWanted, int completeBytesWanted, Consumer<LazyKeyValue> consumer) {
     if (scan == null) {
-      scan = RangeScan.open(Objects.requireNonNull(view, "view"), request, sortBytesMax);
+      scan = RangeScan.open(view(), request, sortBytesMax);
     }
     long size = 0;
     long completeBytes = 0;
     for (LazyKeyValue kv = scan.next(); kv != null; kv = scan.next()) {
       consumer.accept(kv);
-      int entryBytes = kv.serializedSize();
-      int fieldBytes = CodedOutputStream.computeUInt32Size(field, entryBytes) + entryBytes;
+      int fieldBytes = fieldBytes(kv);
       size += fieldBytes;
       completeBytes += kv.isComplete() ? fieldBytes : 0;
       if (size >= bytesWanted || completeBytes >= completeBytesWanted) {
@@ -177,7 +176,13 @@ final class DeferredList {
     return size;
   }
 
-  private byte[] encode(List<KeyValue> piece, long size) {
+  private int fieldBytes(LazyKeyValue kv) {
+    int entryBytes = kv.serializedSize();
+    return CodedOutputStream.computeUInt32Size(field, entryBytes) + entryBytes;
+  }
+
+  private byte[] encode(PublishedView source, List<LazyKeyValue> entries, long size) {
+    List<KeyValue> piece = ValueLoader.load(source, entries);
     byte[] encoded = new byte[Math.toIntExact(size)];
     CodedOutputStream out = CodedOutputStream.newInstance(encoded);
     try {
@@ -243,6 +248,16 @@ final class DeferredList {
     if (scan != null) {
       scan.close();
       scan = null;
+    }
+  }
+
+  private PublishedView view() {
+    return Objects.requireNonNull(view, "view");
+  }
+
+  private void closeViewIfLoaded() {
+    if (!kept.needsView()) {
+      closeView();
     }
   }
 

@@ -23,7 +23,9 @@ public interface StorageView extends AutoCloseable {
 
   /**
    * Reads several keys, which may repeat and be in any order. An engine that can combine the reads
-   * should override this method, which speeds up lists of large values.
+   * should override this method, which speeds up lists of large values. MetaStore compares each
+   * value of {@link Keyspace#VALUES} with a checksum of its own, so an engine need not detect
+   * damage in those.
    *
    * @return for each key, in the same order, what {@link #get} returns
    * @throws StorageException if the engine cannot read one of the keys

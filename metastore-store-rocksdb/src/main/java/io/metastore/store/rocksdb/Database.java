@@ -32,6 +32,7 @@ final class Database implements AutoCloseable {
   private final NativeOptions options;
   private final boolean writable;
   private final RecentBlobs recentBlobs = new RecentBlobs();
+  private final VerifiedValues verifiedValues = new VerifiedValues(System::nanoTime);
   private final ReadLatency latency = new ReadLatency();
   // Indexed by Keyspace.ordinal(), as every read and every operation of a batch looks one up. The
   // disk has the names of the families, not their order.
@@ -132,6 +133,10 @@ final class Database implements AutoCloseable {
 
   boolean isWritable() {
     return writable;
+  }
+
+  VerifiedValues verifiedValues() {
+    return verifiedValues;
   }
 
   RecentBlobs recentBlobs() {

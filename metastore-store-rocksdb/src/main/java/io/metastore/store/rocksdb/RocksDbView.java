@@ -79,19 +79,47 @@ final class RocksDbView implements StorageView {
     if (keys.size() < 2) {
       return StorageView.super.getAll(keyspace, keys);
     }
+    List<Optional<byte[]>> values =
+        new ArrayList<>(Collections.nCopies(keys.size(), Optional.empty()));
+    // The first key is read alone, as a sample of the disk's speed.
+    values.set(0, get(keyspace, keys.getFirst()));
+    VerifiedValues verified = database.verifiedValues();
+    List<Integer> again = new ArrayList<>();
+    List<Integer> first = new ArrayList<>();
+    for (int i = 1; i < keys.size(); i++) {
+      (keyspace == Keyspace.VALUES && verified.contains(keys.get(i)) ? again : first).add(i);
+    }
+    read(keyspace, keys, again, false, values);
+    read(keyspace, keys, first, true, values);
+    if (keyspace == Keyspace.VALUES) {
+      first.forEach(i -> verified.add(keys.get(i)));
+    }
+    return values;
+  }
+
+  /** Reads the keys at some positions into the same positions of the values. */
+  private void read(
+      Keyspace keyspace,
+      List<byte[]> keys,
+      List<Integer> positions,
+      boolean verify,
+      List<Optional<byte[]>> values) {
+    if (positions.isEmpty()) {
+      return;
+    }
     enter();
-    try {
-      List<Optional<byte[]>> values = new ArrayList<>(keys.size());
-      // The first key is read alone, as a sample of the disk's speed.
-      values.add(get(keyspace, keys.getFirst()));
-      List<byte[]> rest = keys.subList(1, keys.size());
+    try (ReadOptions batch = new ReadOptions()) {
+      batch.setSnapshot(snapshot).setVerifyChecksums(verify);
+      List<byte[]> wanted = positions.stream().map(keys::get).toList();
       List<ColumnFamilyHandle> families =
-          Collections.nCopies(rest.size(), database.family(keyspace));
-      for (byte[] value : database.rocks().multiGetAsList(options, families, rest)) {
+          Collections.nCopies(wanted.size(), database.family(keyspace));
+      List<byte[]> found = database.rocks().multiGetAsList(batch, families, wanted);
+      for (int i = 0; i < wanted.size(); i++) {
+        byte[] value = found.get(i);
         // The binding also returns null for a key that it failed to read. A get throws the error.
-        values.add(value == null ? get(keyspace, keys.get(values.size())) : Optional.of(value));
+        values.set(
+            positions.get(i), value == null ? get(keyspace, wanted.get(i)) : Optional.of(value));
       }
-      return values;
     } catch (RocksDBException e) {
       throw failure(e);
     } finally {

@@ -25,6 +25,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -127,6 +129,45 @@ final class BlobFilesTest {
         assertTrue(assertThrows(StorageException.class, read).isDamage());
       }
     }
+  }
+
+  @Test
+  void aBatchOfValuesIsVerifiedUntilItWasFoundIntact() throws IOException {
+    try (var engine = BlobStores.open(store)) {
+      WriteBatch batch = new WriteBatch();
+      batch.put(Keyspace.VALUES, key(1), value(1, BYTES));
+      engine.commit(batch);
+      engine.flush();
+      Path file = blobFiles(store).getLast();
+      byte[] intact = Files.readAllBytes(file);
+      byte[] changed = intact.clone();
+      changed[BYTES / 2] ^= 1;
+      Files.write(file, changed);
+      try (StorageView view = engine.view()) {
+        Executable read = () -> view.getAll(Keyspace.VALUES, List.of(key(2), key(1)));
+        assertTrue(assertThrows(StorageException.class, read).isDamage());
+        assertTrue(
+            assertThrows(StorageException.class, read).isDamage(), "a failure counts as no check");
+        Files.write(file, intact);
+        for (int round = 0; round < 2; round++) {
+          var values = view.getAll(Keyspace.VALUES, List.of(key(2), key(1), key(3)));
+          assertArrayEquals(
+              new byte[][] {null, value(1, BYTES), null},
+              values.stream().map(value -> value.orElse(null)).toArray());
+        }
+      }
+    }
+  }
+
+  @Test
+  void aValueIsVerifiedAgainInTheNextMinute() {
+    AtomicLong nanos = new AtomicLong();
+    VerifiedValues verified = new VerifiedValues(nanos::get);
+    verified.add(key(1));
+    assertTrue(verified.contains(key(1)));
+    assertFalse(verified.contains(key(2)));
+    nanos.set(TimeUnit.MINUTES.toNanos(1));
+    assertFalse(verified.contains(key(1)));
   }
 
   @Test

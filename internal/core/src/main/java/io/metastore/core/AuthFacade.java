@@ -12,6 +12,7 @@ import io.metastore.core.auth.AuthState;
 import io.metastore.core.auth.AuthStore;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.auth.Permissions;
+import io.metastore.core.auth.TokenChange;
 import io.metastore.core.auth.token.TokenTable;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.member.StoredVersion;
@@ -143,16 +144,20 @@ public final class AuthFacade implements AuthStore, PublicationListener {
   @Override
   public CompletableFuture<AuthenticateResponse> issueToken(
       String user, long checkedRevision, Duration timeout) {
+    String prefix = prefix();
     TokenIssue.Builder issue =
-        TokenIssue.newBuilder()
-            .setUser(user)
-            .setCheckedRevision(checkedRevision)
-            .setPrefix(prefix());
+        TokenIssue.newBuilder().setUser(user).setCheckedRevision(checkedRevision);
+    if (views.hasReached(ClusterVersion.V8)) {
+      issue.setPrefixDigest(TokenChange.Issued.digestOf(prefix));
+    } else {
+      issue.setPrefix(prefix);
+    }
     return change(
-        Identity.ANONYMOUS,
-        AuthCommand.newBuilder().setIssueToken(issue).build(),
-        AuthenticateResponse.class,
-        timeout);
+            Identity.ANONYMOUS,
+            AuthCommand.newBuilder().setIssueToken(issue).build(),
+            AuthenticateResponse.class,
+            timeout)
+        .thenApply(issued -> issued.toBuilder().setToken(prefix + issued.getToken()).build());
   }
 
   private String prefix() {

@@ -162,6 +162,22 @@ final class AuthBehaviourTest {
   }
 
   @Test
+  @DisplayName("the log, and so an archive, has nothing with which its reader could log in")
+  void logHasNoToken() {
+    rig.enable();
+    String beforeUpgrade = token("root");
+    rig.rig.consensus.propose(Texts.finalizeUpgrade(), TIMEOUT).join();
+    String token = token("root");
+    int dot = token.indexOf('.');
+    var logged = rig.rig.consensus.proposals.getLast();
+    assertFalse(logged.toString().contains(token.substring(0, dot)), logged::toString);
+    String forged = logged.getAuth().getIssueToken().getPrefixDigest() + token.substring(dot);
+    assertEquals(Optional.of(ErrorCode.INVALID_AUTH_TOKEN), rig.refusal(rig.auth.identify(forged)));
+    assertEquals(Identity.of("root"), rig.done(rig.auth.identify(token)));
+    assertEquals(Identity.of("root"), rig.done(rig.auth.identify(beforeUpgrade)));
+  }
+
+  @Test
   @DisplayName("67: a token is known before readers see its entry as applied")
   void tokenIsKnownBeforeItsEntryIsSeen() {
     rig.enable();
@@ -183,7 +199,7 @@ final class AuthBehaviourTest {
     String later = "abcdefghijklmnop." + (rig.rig.machine.state().appliedIndex() + 1);
     var identity = rig.auth.identify(later);
     assertFalse(identity.isDone());
-    rig.tokens.applied(List.of(new TokenChange.Issued(later, "root")));
+    rig.tokens.applied(List.of(new TokenChange.Issued(TokenChange.Issued.digestOf(later), "root")));
     assertEquals(Identity.of("root"), rig.done(identity));
   }
 
@@ -197,7 +213,8 @@ final class AuthBehaviourTest {
         new PublishedViews() {
           @Override
           public StoreState state() {
-            rig.tokens.applied(List.of(new TokenChange.Issued(token, "root")));
+            rig.tokens.applied(
+                List.of(new TokenChange.Issued(TokenChange.Issued.digestOf(token), "root")));
             return published.state();
           }
 

@@ -104,8 +104,12 @@ public final class AuthCommands {
     if (issue.getCheckedRevision() != ledger.state().revision()) {
       throw MetastoreException.of(ErrorCode.AUTH_OLD_REVISION);
     }
-    String token = issue.getPrefix() + "." + index;
-    ledger.addTokenChange(new TokenChange.Issued(token, issue.getUser()));
-    return AuthenticateResponse.newBuilder().setToken(token);
+    String digest =
+        issue.getPrefixDigest().isEmpty()
+            ? TokenChange.Issued.digestOf(issue.getPrefix())
+            : issue.getPrefixDigest();
+    ledger.addTokenChange(new TokenChange.Issued(digest + "." + index, issue.getUser()));
+    // The member that has chosen the letters puts them in front.
+    return AuthenticateResponse.newBuilder().setToken("." + index);
   }
 }

@@ -96,6 +96,7 @@ public enum ClusterVersion {
           "metastorepb.RoleOperationChange.operation",
           "metastorepb.RoleOperationChange.allowed",
           "authpb.Role.metastore_operations",
+          "metastorepb.TokenIssue.prefix_digest",
           "metastorepb.MemberCommand.seal",
           "metastorepb.SealChange.expected",
           "metastorepb.SealChange.next",

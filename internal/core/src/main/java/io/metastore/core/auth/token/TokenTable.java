@@ -1,6 +1,5 @@
 package io.metastore.core.auth.token;
 
-import com.google.protobuf.ByteString;
 import io.metastore.core.auth.TokenChange;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +24,7 @@ public final class TokenTable {
 
   private final LongSupplier nanoTime;
   private final LongSupplier lagNanos;
-  private final Map<ByteString, Token> tokens = new ConcurrentHashMap<>();
+  private final Map<String, Token> tokens = new ConcurrentHashMap<>();
   private final AtomicLong nextSweep;
   private final long ttlNanos;
 
@@ -65,8 +64,7 @@ public final class TokenTable {
     }
     long lag = lagNanos.getAsLong();
     if (lag <= ttlNanos) {
-      tokens.put(
-          TokenDigest.of(issued.token()), new Token(issued.user(), new AtomicLong(now - lag)));
+      tokens.put(issued.digest(), new Token(issued.user(), new AtomicLong(now - lag)));
     }
   }
 
@@ -75,7 +73,7 @@ public final class TokenTable {
    * valid.
    */
   public Optional<String> use(String token) {
-    ByteString digest = TokenDigest.of(token);
+    String digest = TokenChange.Issued.digestOf(token);
     Token known = tokens.get(digest);
     if (known == null) {
       return Optional.empty();

@@ -15,7 +15,7 @@ final class TokenTableTest {
   private final TokenTable table = new TokenTable(Duration.ofNanos(100), () -> now, () -> lag);
 
   private void issue(String token) {
-    table.applied(List.of(new TokenChange.Issued(token, "root")));
+    table.applied(List.of(new TokenChange.Issued(TokenChange.Issued.digestOf(token), "root")));
   }
 
   @Test

@@ -20,7 +20,7 @@ final class PowerLoad {
   private static final int PAUSE_MILLIS_MAX = 80;
   private static final int SMALL_BYTES_MAX = 2000;
 
-  /** More than the log preallocates, so that some entries extend their file. */
+  /** More than the log usually preallocates, so that some entries extend their file. */
   private static final int LARGE_BYTES_MAX = 400_000;
 
   private final Random random;

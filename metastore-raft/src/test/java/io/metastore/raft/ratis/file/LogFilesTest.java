@@ -105,7 +105,7 @@ final class LogFilesTest {
     assertTrue(Arrays.equals(before, Files.readAllBytes(open)));
   }
 
-  /** Only small entries get preallocated zeros, so the file may also end within an entry. */
+  /** Large entries get no preallocated zeros, so the file may also end within an entry. */
   @Test
   void smallAndLargeEntriesInRandomOrderSurviveAKill() throws Exception {
     Random random = new Random(66);
@@ -120,11 +120,11 @@ final class LogFilesTest {
           assertEquals(next, LogSegmentFile.of(open).orElseThrow().read().next());
         }
       }
-      out.write(entry(next, 1 << 20));
+      out.write(entry(next, 2 << 20));
       LogSegmentFile.Content killed = LogSegmentFile.of(open).orElseThrow().read();
       assertEquals(next, killed.next());
       assertTrue(killed.torn());
-      assertEquals(killed.end() + (1 << 20), length(open));
+      assertEquals(killed.end() + (2 << 20), length(open));
     }
   }
 
@@ -133,13 +133,15 @@ final class LogFilesTest {
     try (SegmentedRaftLogOutputStream out =
         new SegmentedRaftLogOutputStream(
             open.toFile(), false, 64 << 20, 256 << 10, ByteBuffer.allocateDirect(512 << 10))) {
-      out.write(entry(2, 300 << 10));
+      out.write(entry(2, 500 << 10));
       out.flush();
       out.write(entry(3));
       out.flush();
       assertEquals(LogSegmentFile.of(open).orElseThrow().read().end(), length(open));
-      out.write(entry(4));
-      out.flush();
+      for (long index = 4; index < 20; index++) {
+        out.write(entry(index));
+        out.flush();
+      }
       assertTrue(length(open) > LogSegmentFile.of(open).orElseThrow().read().end() + (200 << 10));
     }
   }

@@ -55,6 +55,30 @@ final class SegmentWritingTest {
     }
   }
 
+  /** These syncs get long steps of zeros, unless the disk is very fast. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void zerosReplaceNoEntryAndEndWithTheSegment(int seed) throws Exception {
+    Random random = new Random(seed);
+    Path file = folder.resolve("segment");
+    int segmentBytes = 3_000_000;
+    byte[] data = new byte[180_000];
+    random.nextBytes(data);
+    long entries = 0;
+    try (SegmentedRaftLogOutputStream out =
+        new SegmentedRaftLogOutputStream(file.toFile(), false, segmentBytes, 256 << 10, buffer)) {
+      for (int bytes = 0; bytes < segmentBytes - 2 * data.length; entries++) {
+        int length = random.nextInt(data.length);
+        out.write(entry(ByteString.copyFrom(data, 0, length)).setIndex(entries).build());
+        out.flush();
+        bytes += length;
+        assertTrue(Files.size(file) <= segmentBytes);
+      }
+      LogSegmentFile.Content found = new LogSegmentFile(file, 0, LogSegmentFile.OPEN).read();
+      assertEquals(new LogSegmentFile.Content(entries, found.end(), false), found);
+    }
+  }
+
   @Test
   void theFileGrowsInSteps() throws IOException {
     Path file = folder.resolve("segment");
@@ -73,16 +97,17 @@ final class SegmentWritingTest {
         file.toFile(), append, SEGMENT_BYTES, STEP_BYTES, buffer);
   }
 
+  private static LogEntryProto.Builder entry(ByteString data) {
+    return LogEntryProto.newBuilder()
+        .setTerm(1)
+        .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder().setLogData(data));
+  }
+
   private void write(SegmentedRaftLogOutputStream out, int bytes, Random random)
       throws IOException {
     byte[] data = new byte[bytes];
     random.nextBytes(data);
-    LogEntryProto entry =
-        LogEntryProto.newBuilder()
-            .setTerm(1)
-            .setStateMachineLogEntry(
-                StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(data)))
-            .build();
+    LogEntryProto entry = entry(ByteString.copyFrom(data)).build();
     out.write(entry);
     ByteArrayOutputStream record = new ByteArrayOutputStream();
     entry.writeDelimitedTo(record);

@@ -36,6 +36,15 @@ final class FloodOrderTest {
         .range(ALL, Nodes.TIMEOUT);
   }
 
+  /** Notes a scan, and makes it cost more than the queue expects of a scan that has not run. */
+  private static void work(List<String> order, String caller) {
+    order.add(caller);
+    long end = System.nanoTime() + 1_000_000;
+    while (end - System.nanoTime() > 0) {
+      Thread.onSpinWait();
+    }
+  }
+
   @Test
   void aQuietCallerWaitsForOneScanOfAHundredConnections(@TempDir Path folder) throws Exception {
     try (Node node = Nodes.startReady(Nodes.options(folder, "memory"))) {
@@ -50,7 +59,7 @@ final class FloodOrderTest {
         }
         Await.until("both threads are held", () -> threads.getQueueLength() == 2);
         for (int i = 0; i < 300; i++) {
-          scans.add(scan(node, new Flow("pool", i % 100), false, () -> order.add("pool")));
+          scans.add(scan(node, new Flow("pool", i % 100), false, () -> work(order, "pool")));
         }
         scans.add(scan(node, new Flow("quiet", 0), false, () -> order.add("quiet")));
         threads.release();

@@ -62,7 +62,11 @@ final class RestServer implements AutoCloseable {
     more.forEach((name, values) -> settings.put(name, String.join(",", values)));
     settings.put("listen-client-urls", "http://127.0.0.1:" + port);
     settings.put("data-dir", folder.toString());
-    server = OurNode.start(folder, "memory", settings);
+    // A new member has the newest cluster version only when it is ready.
+    server =
+        settings.containsKey("initial-cluster")
+            ? OurNode.start(folder, "memory", settings)
+            : OurNode.startReady(folder, "memory", settings);
   }
 
   /**

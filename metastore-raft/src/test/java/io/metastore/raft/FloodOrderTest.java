@@ -36,20 +36,13 @@ final class FloodOrderTest {
         .range(ALL, Nodes.TIMEOUT);
   }
 
-  /** Notes a scan, and makes it cost more than the queue expects of a scan that has not run. */
-  private static void work(List<String> order, String caller) {
-    order.add(caller);
-    long end = System.nanoTime() + 1_000_000;
-    while (end - System.nanoTime() > 0) {
-      Thread.onSpinWait();
-    }
-  }
-
   @Test
   void aQuietCallerWaitsForOneScanOfAHundredConnections(@TempDir Path folder) throws Exception {
     try (Node node = Nodes.startReady(Nodes.options(folder, "memory"))) {
-      Nodes.put(node, "k1", "v".repeat(600_000));
-      Nodes.put(node, "k2", "v".repeat(600_000));
+      // A scan of keys would not pass values that are stored separately, and would count as short.
+      for (int i = 0; i < 300; i++) {
+        Nodes.put(node, "k" + i, "v".repeat(4000));
+      }
       Semaphore threads = new Semaphore(0);
       List<String> order = new CopyOnWriteArrayList<>();
       List<CompletableFuture<?>> scans = new ArrayList<>();
@@ -59,7 +52,7 @@ final class FloodOrderTest {
         }
         Await.until("both threads are held", () -> threads.getQueueLength() == 2);
         for (int i = 0; i < 300; i++) {
-          scans.add(scan(node, new Flow("pool", i % 100), false, () -> work(order, "pool")));
+          scans.add(scan(node, new Flow("pool", i % 100), false, () -> order.add("pool")));
         }
         scans.add(scan(node, new Flow("quiet", 0), false, () -> order.add("quiet")));
         threads.release();

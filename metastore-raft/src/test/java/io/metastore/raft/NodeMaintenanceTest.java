@@ -79,10 +79,13 @@ final class NodeMaintenanceTest {
   void overTheQuotaPutsAreRefused(String engine) throws Exception {
     NodeOptions options =
         withMaintenance(options(temp.resolve("data"), engine), QUOTA_BYTES, false);
+    // Random, because the quota counts the space that a value takes when it is packed.
+    byte[] value = new byte[1_000_000];
+    new Random(1).nextBytes(value);
     PutRequest large =
         PutRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8("large"))
-            .setValue(ByteString.copyFrom(new byte[1_000_000]))
+            .setValue(ByteString.copyFrom(value))
             .build();
     try (Node node = Nodes.startReady(options)) {
       put(node, "k", "v");

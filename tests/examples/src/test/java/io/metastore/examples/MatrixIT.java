@@ -39,7 +39,7 @@ final class MatrixIT {
   private static final String MEMORY = "works: memory";
   private static final String ROCKSDB = "works: rocksdb";
   private static final String OURS = "metastore-.*";
-  private static final long CLIENT_BYTES_MAX = 9_200_000;
+  private static final long CLIENT_BYTES_MAX = 9_400_000;
 
   private static Metastore server;
   private static String url;

@@ -35,7 +35,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -285,7 +287,10 @@ final class ReplicaIT {
       cluster.awaitReady();
       assertEquals(List.of(), replica.store().alarms());
 
-      Nodes.put(replica, "large", "x".repeat(200_000));
+      // Random, because the quota counts the space that a value takes when it is packed.
+      byte[] large = new byte[150_000];
+      new Random(1).nextBytes(large);
+      Nodes.put(replica, "large", Base64.getEncoder().encodeToString(large));
       until("an alarm is raised", () -> !replica.store().alarms().isEmpty());
       assertEquals(
           List.of(id(voter)),

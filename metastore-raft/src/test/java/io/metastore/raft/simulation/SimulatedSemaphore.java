@@ -40,6 +40,13 @@ public final class SimulatedSemaphore extends Semaphore {
   }
 
   @Override
+  public void acquireUninterruptibly(int wanted) {
+    for (int i = 0; i < wanted; i++) {
+      acquire();
+    }
+  }
+
+  @Override
   public boolean tryAcquire() {
     Scheduler.point();
     if (permits <= 0) {

@@ -109,7 +109,8 @@ final class RocksDbView implements StorageView {
     }
     enter();
     try (ReadOptions batch = new ReadOptions()) {
-      batch.setSnapshot(snapshot).setVerifyChecksums(verify);
+      // Later reads trust the blocks in the cache.
+      batch.setSnapshot(snapshot).setVerifyChecksums(verify).setFillCache(verify);
       List<byte[]> wanted = positions.stream().map(keys::get).toList();
       List<ColumnFamilyHandle> families =
           Collections.nCopies(wanted.size(), database.family(keyspace));

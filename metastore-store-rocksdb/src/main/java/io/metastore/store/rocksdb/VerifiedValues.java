@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
  * again without that check, which RocksDB's library computes slowly on x86-64. No wrong value can
  * result, because the reader compares each value with the checksum in its record.
  *
- * <p>The check cannot be left out altogether: it also covers the table that leads to the value, and
- * a damaged table could crash RocksDB. Thread-safe.
+ * <p>The check also covers the table that leads to the value, and a damaged table could crash
+ * RocksDB. The minute limits that risk to damage that is just as recent. Thread-safe.
  */
 final class VerifiedValues {
   private static final int SLOT_BITS = 17;

@@ -18,15 +18,19 @@ import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageOptions;
 import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -155,6 +159,35 @@ final class BlobFilesTest {
               new byte[][] {null, value(1, BYTES), null},
               values.stream().map(value -> value.orElse(null)).toArray());
         }
+      }
+    }
+  }
+
+  @Test
+  void aTableThatWasReadWithoutItsChecksumsDoesNotServeLaterReads() throws IOException {
+    List<byte[]> keys = IntStream.range(0, 2000).mapToObj(BlobStores::key).toList();
+    byte[] value = value(1, NativeOptions.PACKED_BLOB_BYTES_MIN);
+    try (var engine = BlobStores.open(store)) {
+      WriteBatch batch = new WriteBatch();
+      keys.forEach(key -> batch.put(Keyspace.VALUES, key, value));
+      engine.commit(batch);
+      try (StorageView view = engine.view()) {
+        assertEquals(keys.size(), view.getAll(Keyspace.VALUES, keys).size());
+      }
+      engine.flush();
+      Path table =
+          Stream.of(store.toFile().listFiles((folder, name) -> name.endsWith(".sst")))
+              .max(Comparator.comparingLong(File::length))
+              .orElseThrow()
+              .toPath();
+      byte[] intact = Files.readAllBytes(table);
+      byte[] changed = intact.clone();
+      changed[intact.length * 3 / 4] ^= 1;
+      try (StorageView view = engine.view()) {
+        Files.write(table, changed);
+        assertThrows(StorageException.class, () -> view.getAll(Keyspace.VALUES, keys));
+        Files.write(table, intact);
+        keys.forEach(key -> assertArrayEquals(value, view.get(Keyspace.VALUES, key).orElseThrow()));
       }
     }
   }

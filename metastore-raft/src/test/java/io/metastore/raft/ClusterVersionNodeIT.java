@@ -156,7 +156,7 @@ class ClusterVersionNodeIT {
   }
 
   @Test
-  void aUsedStoreWithoutMembersKeepsItsVersion() throws Exception {
+  void aFoundingThatWasInterruptedAfterTheElectionGetsTheNewestVersion() throws Exception {
     try (TestCluster cluster = TestCluster.start(temp, "memory", 1)) {
       get(cluster.node("n1").ready());
       byte[] own =
@@ -167,7 +167,7 @@ class ClusterVersionNodeIT {
       stopWith(cluster, "n1", ClusterVersion.V2.record(), own);
       Node again = cluster.start("n1");
       get(again.ready());
-      assertEquals(2, again.upgrades().version());
+      assertEquals(NEWEST, again.upgrades().version());
     }
   }
 

@@ -78,7 +78,7 @@ public final class HealthEndpoints {
    * @param learner true while this member is a learner
    * @param farBehind true while this member is a replica that is far behind
    * @param catchingUp true while this member's reads may wait for entries that it has missed
-   * @param awaitsRoot true while this member serves no clients because authentication is not on yet
+   * @param unfinishedStart what the start has yet to do although reads pass; empty if nothing
    * @param diskTrouble what is wrong with a disk that stalls; empty if none does
    */
   public record MemberState(
@@ -86,7 +86,7 @@ public final class HealthEndpoints {
       BooleanSupplier learner,
       BooleanSupplier farBehind,
       BooleanSupplier catchingUp,
-      BooleanSupplier awaitsRoot,
+      Supplier<Optional<String>> unfinishedStart,
       Supplier<Optional<String>> diskTrouble) {}
 
   /**
@@ -168,7 +168,7 @@ public final class HealthEndpoints {
     }
     return (serializable
             ? read("", SERIALIZABLE)
-            : read("", LINEARIZABLE).thenApply(this::ifRootExists))
+            : read("", LINEARIZABLE).thenApply(this::ifStarted))
         .thenApply(read -> health(read.passed() ? "" : "RANGE ERROR:" + read.failure()));
   }
 
@@ -208,7 +208,7 @@ public final class HealthEndpoints {
     CompletableFuture<Outcome> read =
         read(LINEARIZABLE_READ, LINEARIZABLE)
             .thenCompose(this::ifPrompt)
-            .thenApply(this::ifRootExists);
+            .thenApply(this::ifStarted);
     return member.diskTrouble().get().isPresent()
         // It may wait for the disk, and a prober that gives up would not learn the reason.
         ? timer.limit(
@@ -218,9 +218,9 @@ public final class HealthEndpoints {
         : read;
   }
 
-  private Outcome ifRootExists(Outcome read) {
-    return read.passed() && member.awaitsRoot().getAsBoolean()
-        ? new Outcome(read.name(), "authentication is not on yet")
+  private Outcome ifStarted(Outcome read) {
+    return read.passed()
+        ? new Outcome(read.name(), member.unfinishedStart().get().orElse(""))
         : read;
   }
 

@@ -282,7 +282,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
                     : !node.isReplica() && node.consensus().learner(),
             node::isFarBehind,
             node::isCatchingUp,
-            currency.awaitsRoot(),
+            currency::unfinishedStart,
             node::diskTrouble),
         serving::get,
         monitoring.process()::healthChecked,

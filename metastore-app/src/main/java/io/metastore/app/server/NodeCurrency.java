@@ -4,8 +4,10 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.grpc.Currency;
 import io.metastore.core.task.ScopeTimer;
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.Node;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
@@ -26,6 +28,17 @@ record NodeCurrency(
   @Override
   public boolean isStarting() {
     return !ready.isDone();
+  }
+
+  /** Returns what the start has yet to do before the member is healthy; empty if nothing. */
+  Optional<String> unfinishedStart() {
+    if (awaitsRoot.getAsBoolean()) {
+      return Optional.of("authentication is not on yet");
+    }
+    // A new cluster has a leader before it has its version, and refuses newer features until then.
+    return isStarting() && node.upgrades().version() == ClusterVersion.OLDEST.number()
+        ? Optional.of("the cluster is being founded")
+        : Optional.empty();
   }
 
   @Override

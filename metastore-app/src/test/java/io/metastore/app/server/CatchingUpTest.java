@@ -210,6 +210,22 @@ final class CatchingUpTest {
   }
 
   @Test
+  void aNewClusterIsHealthyOnlyOnceItIsFounded() throws Exception {
+    FakeNode node = new FakeNode();
+    CompletableFuture<Void> founded = new CompletableFuture<>();
+    node.catchUpBy(founded);
+    try (TestServer server =
+        new TestServer((config, engine, unused) -> Server.start(config, engine, options -> node))) {
+      assertTrue(server.http("GET", "/health").body().contains("the cluster is being founded"));
+      assertEquals(503, server.http("GET", "/readyz").status());
+      assertEquals(200, server.http("GET", "/livez").status());
+      founded.complete(null);
+      assertEquals(200, server.http("GET", "/health").status());
+      assertEquals(200, server.http("GET", "/readyz").status());
+    }
+  }
+
+  @Test
   void readinessIsLoggedWhenTheNodeIsReady() throws Exception {
     Logger logger = (Logger) LoggerFactory.getLogger(Server.class);
     Level before = logger.getLevel();

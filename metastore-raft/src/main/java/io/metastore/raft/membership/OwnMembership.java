@@ -146,6 +146,8 @@ final class OwnMembership {
   private boolean update(ConfigurationWaiter waiter, MemberFacade facade)
       throws InterruptedException, RemovedException {
     long self = identity.memberId();
+    // Asked first, so that the view has all that earlier leaders have committed.
+    boolean leads = log.isLeaderReady();
     List<Member> members;
     boolean removed;
     Optional<Member> own;
@@ -166,17 +168,15 @@ final class OwnMembership {
       throw new RemovedException(identity.name(), identity.memberId(), identity.clusterId());
     }
     boolean settled = own.isPresent();
-    // The version comes first. A used log without members may be of an earlier release.
-    if (members.isEmpty()
-        && log.isLeaderReady()
-        && (!log.isNew() || isDone(upgrades.found(founders(), CALL_MAX)))) {
+    // The version comes first, so an interrupted founding is repeated from its beginning.
+    if (leads && members.isEmpty() && isDone(upgrades.found(founders(), CALL_MAX))) {
       propose(
           MemberCommand.newBuilder()
               .setBootstrap(
                   io.metastore.core.message.MemberTable.newBuilder().addAllMembers(founders()))
               .build());
     }
-    if (!keepsSeal && seal.getSerializedSize() > 0 && log.isLeaderReady()) {
+    if (leads && !keepsSeal && seal.getSerializedSize() > 0) {
       propose(
           MemberCommand.newBuilder().setSeal(SealChange.newBuilder().setExpected(seal)).build());
     }

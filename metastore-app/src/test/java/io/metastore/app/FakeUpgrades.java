@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 /** Fake cluster version, which begins at 2, with members that a test sets. */
 public final class FakeUpgrades implements Upgrades {
   private volatile int version = 2;
+  private volatile boolean founded = true;
   private volatile List<MemberSupport> members = List.of();
 
   /** Sets the members. */
@@ -20,6 +21,16 @@ public final class FakeUpgrades implements Upgrades {
   @Override
   public int version() {
     return version;
+  }
+
+  /** Sets whether the founding has ended. */
+  public void setFounded(boolean ended) {
+    founded = ended;
+  }
+
+  @Override
+  public boolean isFounded() {
+    return founded;
   }
 
   private int target() {

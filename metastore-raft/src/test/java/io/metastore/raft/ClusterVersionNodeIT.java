@@ -157,6 +157,15 @@ class ClusterVersionNodeIT {
 
   @Test
   void aFoundingThatWasInterruptedAfterTheElectionGetsTheNewestVersion() throws Exception {
+    assertEquals(NEWEST, versionAfterFoundingIsResumedAt(ClusterVersion.V2));
+  }
+
+  @Test
+  void aFoundingThatHasChosenItsVersionKeepsIt() throws Exception {
+    assertEquals(ClusterVersion.V7.number(), versionAfterFoundingIsResumedAt(ClusterVersion.V7));
+  }
+
+  private int versionAfterFoundingIsResumedAt(ClusterVersion stored) throws Exception {
     try (TestCluster cluster = TestCluster.start(temp, "memory", 1)) {
       get(cluster.node("n1").ready());
       byte[] own =
@@ -164,10 +173,11 @@ class ClusterVersionNodeIT {
               .put((byte) 0)
               .putLong(cluster.node("n1").consensus().memberId())
               .array();
-      stopWith(cluster, "n1", ClusterVersion.V2.record(), own);
+      stopWith(cluster, "n1", stored.record(), own);
       Node again = cluster.start("n1");
       get(again.ready());
-      assertEquals(NEWEST, again.upgrades().version());
+      assertTrue(again.upgrades().isFounded());
+      return again.upgrades().version();
     }
   }
 

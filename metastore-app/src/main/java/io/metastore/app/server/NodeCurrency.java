@@ -4,7 +4,6 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.grpc.Currency;
 import io.metastore.core.task.ScopeTimer;
-import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.Node;
 import java.time.Duration;
 import java.util.Optional;
@@ -36,9 +35,9 @@ record NodeCurrency(
       return Optional.of("authentication is not on yet");
     }
     // A new cluster has a leader before it has its version, and refuses newer features until then.
-    return isStarting() && node.upgrades().version() == ClusterVersion.OLDEST.number()
-        ? Optional.of("the cluster is being founded")
-        : Optional.empty();
+    return node.upgrades().isFounded()
+        ? Optional.empty()
+        : Optional.of("the cluster is being founded");
   }
 
   @Override

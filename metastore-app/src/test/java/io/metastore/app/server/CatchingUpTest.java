@@ -211,15 +211,12 @@ final class CatchingUpTest {
 
   @Test
   void aNewClusterIsHealthyOnlyOnceItIsFounded() throws Exception {
-    FakeNode node = new FakeNode();
-    CompletableFuture<Void> founded = new CompletableFuture<>();
-    node.catchUpBy(founded);
-    try (TestServer server =
-        new TestServer((config, engine, unused) -> Server.start(config, engine, options -> node))) {
+    try (TestServer server = new TestServer()) {
+      server.node().upgrades().setFounded(false);
       assertTrue(server.http("GET", "/health").body().contains("the cluster is being founded"));
       assertEquals(503, server.http("GET", "/readyz").status());
       assertEquals(200, server.http("GET", "/livez").status());
-      founded.complete(null);
+      server.node().upgrades().setFounded(true);
       assertEquals(200, server.http("GET", "/health").status());
       assertEquals(200, server.http("GET", "/readyz").status());
     }

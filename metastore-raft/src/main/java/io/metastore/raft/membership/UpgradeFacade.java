@@ -51,6 +51,11 @@ final class UpgradeFacade implements Upgrades {
   }
 
   @Override
+  public boolean isFounded() {
+    return !views.query(MemberTable::list).isEmpty();
+  }
+
+  @Override
   public CompletableFuture<UpgradeStatus> status(Duration timeout) {
     return consensus
         .readBarrier()
@@ -79,9 +84,12 @@ final class UpgradeFacade implements Upgrades {
 
   /**
    * Gives a new cluster the newest version that its founders support. One that does not run yet
-   * counts as being of this release.
+   * counts as being of this release. A version that an earlier attempt has chosen stays.
    */
   CompletableFuture<Void> found(List<Member> founders, Duration timeout) {
+    if (version() > ClusterVersion.OLDEST.number()) {
+      return CompletableFuture.completedFuture(null);
+    }
     return ask(founders)
         .thenCompose(
             members ->

@@ -21,6 +21,11 @@ class AutoFinalizationTest implements Upgrades {
   private int otherMax;
 
   @Override
+  public boolean isFounded() {
+    return true;
+  }
+
+  @Override
   public int version() {
     return version;
   }

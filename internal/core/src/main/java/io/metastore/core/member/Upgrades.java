@@ -14,6 +14,9 @@ public interface Upgrades {
   /** Returns the version as far as this member has applied the log. */
   int version();
 
+  /** Returns true if this member's store has the cluster's first version and its founders. */
+  boolean isFounded();
+
   /** Returns the cluster's present version, and asks each member what it supports. */
   CompletableFuture<UpgradeStatus> status(Duration timeout);
 

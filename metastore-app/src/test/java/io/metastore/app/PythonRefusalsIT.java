@@ -11,10 +11,10 @@ final class PythonRefusalsIT {
   /** Sends more large puts at once than the pool {@code requests} takes, and prints the errors. */
   private static final String CROWD =
       """
-      import grpc, sys
+      import grpc, os, sys
 
-      # A PutRequest with the key "k" and a value of 1 MiB.
-      put = b"\\x0a\\x01k\\x12\\x80\\x80\\x40" + b"x" * (1 << 20)
+      # A PutRequest with the key "k" and a value of 1 MiB that does not compress.
+      put = b"\\x0a\\x01k\\x12\\x80\\x80\\x40" + os.urandom(1 << 20)
       own = [("grpc.use_local_subchannel_pool", 1)]
       channels = [grpc.insecure_channel(sys.argv[1], own) for _ in range(8)]
       errors, refused = set(), 0

@@ -10,7 +10,9 @@ import io.metastore.testkit.Await;
 import io.vertx.core.Promise;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.spi.cluster.RegistrationInfo;
+import java.util.Base64;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +32,10 @@ final class FullStoreIT {
               .eventBus()
               .consumer("old", got -> received.complete(got.body()))
               .completion());
-      assertThrows(MetastoreException.class, () -> store.put("large", "x".repeat(QUOTA_BYTES)));
+      byte[] incompressible = new byte[QUOTA_BYTES];
+      new Random(1).nextBytes(incompressible);
+      String large = Base64.getEncoder().encodeToString(incompressible);
+      assertThrows(MetastoreException.class, () -> store.put("large", large));
 
       TestNodes.Node added =
           nodes.start(store, TestNodes.LONG, new VertxOptions().setHAEnabled(true));

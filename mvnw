@@ -10,7 +10,7 @@ use_utf8
 
 fail() {
   echo "mvnw: $1" >&2
-  echo 'Or install Maven 3.8.7 or later (Debian: apt install maven; others: https://maven.apache.org).' >&2
+  echo 'Or install Maven 3.10 or later from https://maven.apache.org.' >&2
   exit 1
 }
 

@@ -48,5 +48,5 @@ exit /b %ERRORLEVEL%
 :fail
 rmdir /s /q "%mvnw_work%"
 echo mvnw: %mvnw_problem% 1>&2
-echo Or install Maven 3.8.7 or later from https://maven.apache.org. 1>&2
+echo Or install Maven 3.10 or later from https://maven.apache.org. 1>&2
 exit /b 1

@@ -86,10 +86,10 @@
     <relocation.phase>package</relocation.phase>
 
     <assertj.version>3.27.7</assertj.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
-    <checkstyle.version>13.11.0</checkstyle.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
     <corretto-crypto.version>2.5.0</corretto-crypto.version>
-    <errorprone.version>2.52.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <htm.version>3.1.1</htm.version>
     <!-- 10.26.5 to 10.26.9 accept JSON objects as elements. -->
     <preact.version>10.26.4</preact.version>
@@ -97,22 +97,22 @@
     <jackson-3.version>3.1.8</jackson-3.version>
     <jasypt-spring-boot.version>4.0.4</jasypt-spring-boot.version>
     <jsr305.version>3.0.2</jsr305.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <protoc-gen-grpc-java.version>1.86.0</protoc-gen-grpc-java.version>
     <ratis.version>3.3.0</ratis.version>
-    <shedlock.version>7.9.0</shedlock.version>
+    <shedlock.version>7.12.0</shedlock.version>
     <!-- For a plug-in in a test, whose protobuf differs from the server's. -->
     <plugin-mysql.version>9.4.0</plugin-mysql.version>
     <plugin-protobuf.version>4.31.1</plugin-protobuf.version>
-    <plugin-hikari.version>7.0.2</plugin-hikari.version>
+    <plugin-hikari.version>7.1.0</plugin-hikari.version>
     <slf4j.version>2.0.20</slf4j.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
-    <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <spring-boot-4.version>4.2.1</spring-boot-4.version>
     <!-- Spring Cloud Commons of the release train for each Boot. -->
     <spring-cloud-boot-3.version>4.3.0</spring-cloud-boot-3.version>
-    <spring-cloud-boot-4.version>5.1.0</spring-cloud-boot-4.version>
-    <vertx.version>5.2.3</vertx.version>
+    <spring-cloud-boot-4.version>5.1.1</spring-cloud-boot-4.version>
+    <vertx.version>5.2.5</vertx.version>
   </properties>
 
   <dependencyManagement>
@@ -127,7 +127,7 @@
       <dependency>
         <groupId>io.grpc</groupId>
         <artifactId>grpc-bom</artifactId>
-        <version>1.85.1</version>
+        <version>1.86.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -148,7 +148,7 @@
       <dependency>
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
-        <version>1.0.0</version>
+        <version>1.0.1</version>
       </dependency>
       <dependency>
         <groupId>com.google.protobuf</groupId>
@@ -163,7 +163,7 @@
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>33.6.0-jre</version>
+        <version>33.8.0-jre</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
@@ -178,7 +178,7 @@
       <dependency>
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
-        <version>1.5.38</version>
+        <version>1.6.10</version>
       </dependency>
       <dependency>
         <groupId>at.favre.lib</groupId>
@@ -213,12 +213,12 @@
       <dependency>
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>
-        <version>2.10</version>
+        <version>3.2</version>
       </dependency>
       <dependency>
         <groupId>io.etcd</groupId>
         <artifactId>jetcd-core</artifactId>
-        <version>0.8.6</version>
+        <version>0.8.7</version>
       </dependency>
       <dependency>
         <groupId>org.apache.ratis</groupId>
@@ -238,12 +238,12 @@
       <dependency>
         <groupId>org.ow2.asm</groupId>
         <artifactId>asm</artifactId>
-        <version>9.10.1</version>
+        <version>9.11.1</version>
       </dependency>
       <dependency>
         <groupId>com.h2database</groupId>
         <artifactId>h2-mvstore</artifactId>
-        <version>2.4.240</version>
+        <version>2.6.260</version>
       </dependency>
       <dependency>
         <groupId>junit</groupId>
@@ -304,7 +304,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <groups>${it.tags}</groups>
             <excludedGroups>${it.tags.excluded}</excludedGroups>
@@ -490,7 +490,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <groups>${unit.tags}</groups>
             <excludedGroups>${unit.tags.excluded}</excludedGroups>
@@ -501,12 +501,12 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.9.1</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
@@ -523,9 +523,9 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
           <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
+            <protoc>${protobuf.version}</protoc>
           </configuration>
           <executions>
             <execution>
@@ -556,7 +556,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <includes>
@@ -575,7 +575,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <goals>
@@ -584,8 +584,8 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.7,)</version>
-                  <message>MetaStore is built by Maven 3.8.7 or later.</message>
+                  <version>[3.10,)</version>
+                  <message>MetaStore is built by Maven 3.10 or later. Install it from https://maven.apache.org.</message>
                 </requireMavenVersion>
                 <requireJavaVersion>
                   <version>[21,)</version>
@@ -676,7 +676,7 @@
         <plugins>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>

@@ -47,7 +47,7 @@ jobs:
       - name: Install what .ci/install expects
         run: |
           apt-get update
-          apt-get install --yes --no-install-recommends binutils bzip2 ca-certificates curl git maven python3-dev python3-venv tzdata
+          apt-get install --yes --no-install-recommends binutils bzip2 ca-certificates curl git tzdata
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
@@ -58,9 +58,13 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
+      - uses: actions/setup-python@v6
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
@@ -109,7 +113,7 @@ jobs:
       - name: Install what .ci/install expects
         run: |
           apt-get update
-          apt-get install --yes --no-install-recommends binutils bzip2 ca-certificates curl git maven
+          apt-get install --yes --no-install-recommends binutils bzip2 ca-certificates curl git
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
@@ -117,6 +121,9 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
@@ -170,6 +177,9 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: ./mvnw verify
       - run: bash .ci/first-key bin/metastore
         if: ${{ !cancelled() }}
@@ -189,6 +199,9 @@ jobs:
           distribution: temurin
           java-version: 21
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: .\mvnw.cmd --batch-mode -DskipTests install
         shell: cmd
       - name: Build the embedding example, and run its test

@@ -42,7 +42,7 @@
       <plugin>
         <!-- With a module-info.java among the tests, these run on the module path. -->
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>--enable-native-access=org.apache.ratis</argLine>
         </configuration>

@@ -44,11 +44,17 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <compilerArgs combine.children="append">
+            <!-- The code that protoc generates has both. Error Prone reports a fall-through in our own code. -->
+            <arg>-Xlint:-serial,-fallthrough</arg>
+          </compilerArgs>
+        </configuration>
+      </plugin>
+      <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <configuration>
-          <embedSourcesInClassOutputs>true</embedSourcesInClassOutputs>
-        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.composer.Composer;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
@@ -35,6 +35,8 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.parser.ParserImpl;
+import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /**
  * File of named contexts. The settings of a context have the names of the flags.
@@ -140,7 +142,9 @@ public final class ContextFile {
     StringWriter text = new StringWriter();
     try (InputStream file = Files.newInputStream(path)) {
       new SavedText(file, path.toString(), CHARS_MAX).transferTo(text);
-      top = new Compose(LoadSettings.builder().build()).composeString(text.toString());
+      LoadSettings settings = LoadSettings.builder().build();
+      StreamReader characters = new StreamReader(settings, text.toString());
+      top = new Composer(settings, new ParserImpl(settings, characters)).getSingleNode();
       tightComments = TightComments.lines(new StringReader(text.toString()));
     } catch (MarkedYamlEngineException e) {
       int line = e.getProblemMark().map(mark -> mark.getLine() + 1).orElse(1);

@@ -138,7 +138,9 @@ final class YamlDocument {
   }
 
   private Optional<Node> compose(byte[] content) throws ConfigException {
-    LoadSettings settings = LoadSettings.builder().setLabel(file).build();
+    // A key that is not a scalar is refused later, with its line.
+    LoadSettings settings =
+        LoadSettings.builder().setLabel(file).setAllowNonScalarKeys(true).build();
     StringWriter whole = new StringWriter();
     try (Reader saved = new YamlUnicodeReader(new ByteArrayInputStream(content))) {
       saved.transferTo(whole);

@@ -142,7 +142,8 @@ public final class ContextFile {
     StringWriter text = new StringWriter();
     try (InputStream file = Files.newInputStream(path)) {
       new SavedText(file, path.toString(), CHARS_MAX).transferTo(text);
-      LoadSettings settings = LoadSettings.builder().build();
+      // A key that is not a scalar is refused later, with its line.
+      LoadSettings settings = LoadSettings.builder().setAllowNonScalarKeys(true).build();
       StreamReader characters = new StreamReader(settings, text.toString());
       top = new Composer(settings, new ParserImpl(settings, characters)).getSingleNode();
       tightComments = TightComments.lines(new StringReader(text.toString()));

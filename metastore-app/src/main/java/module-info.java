@@ -42,7 +42,7 @@ module io.metastore.app {
   requires jul.to.slf4j;
   requires org.jose4j;
   requires org.slf4j;
-  requires org.snakeyaml.engine;
+  requires org.snakeyaml.engine.v2;
   requires static org.jspecify;
 
   uses io.metastore.api.storage.StorageEngineProvider;

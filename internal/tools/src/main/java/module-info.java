@@ -9,7 +9,7 @@ module io.metastore.tools {
   requires io.grpc;
   requires io.grpc.stub;
   requires com.fasterxml.jackson.core;
-  requires org.snakeyaml.engine;
+  requires org.snakeyaml.engine.v2;
   requires static org.jspecify;
 
   exports io.metastore.tools to

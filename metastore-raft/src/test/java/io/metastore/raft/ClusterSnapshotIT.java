@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -46,7 +47,9 @@ class ClusterSnapshotIT {
   @TempDir private Path temp;
 
   private static void fillLog(Node node) throws Exception {
-    ByteString value = ByteString.copyFrom(new byte[VALUE_BYTES]);
+    byte[] incompressible = new byte[VALUE_BYTES];
+    new Random(1).nextBytes(incompressible);
+    ByteString value = ByteString.copyFrom(incompressible);
     for (int i = 0; i < VALUES; i++) {
       get(
           node.store()

@@ -158,6 +158,8 @@ final class DamagedFileIT {
         get(deleteKeys(cluster.node(cluster.other(name))));
         awaitStop(cluster, name);
         claimDamage(cluster, false);
+        // Before it stopped, the member may have had the time to report the damage.
+        cluster.figures(name).forgetDifferences();
         cluster.start(name);
       } else {
         var read = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key-0")).build();

@@ -68,6 +68,10 @@ public final class Figures implements NodeMetrics {
     return differences.get();
   }
 
+  void forgetDifferences() {
+    differences.set(0);
+  }
+
   /** Returns the number of failed read barriers. */
   int barriersFailed() {
     return barriersFailed.get();

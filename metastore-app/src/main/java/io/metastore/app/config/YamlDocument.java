@@ -138,9 +138,7 @@ final class YamlDocument {
   }
 
   private Optional<Node> compose(byte[] content) throws ConfigException {
-    // A key that is not a scalar is refused later, with its line.
-    LoadSettings settings =
-        LoadSettings.builder().setLabel(file).setAllowNonScalarKeys(true).build();
+    LoadSettings settings = LoadSettings.builder().setLabel(file).build();
     StringWriter whole = new StringWriter();
     try (Reader saved = new YamlUnicodeReader(new ByteArrayInputStream(content))) {
       saved.transferTo(whole);

@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.composer.Composer;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
@@ -35,8 +35,6 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
-import org.snakeyaml.engine.v2.parser.ParserImpl;
-import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /**
  * File of named contexts. The settings of a context have the names of the flags.
@@ -142,10 +140,7 @@ public final class ContextFile {
     StringWriter text = new StringWriter();
     try (InputStream file = Files.newInputStream(path)) {
       new SavedText(file, path.toString(), CHARS_MAX).transferTo(text);
-      // A key that is not a scalar is refused later, with its line.
-      LoadSettings settings = LoadSettings.builder().setAllowNonScalarKeys(true).build();
-      StreamReader characters = new StreamReader(settings, text.toString());
-      top = new Composer(settings, new ParserImpl(settings, characters)).getSingleNode();
+      top = new Compose(LoadSettings.builder().build()).composeString(text.toString());
       tightComments = TightComments.lines(new StringReader(text.toString()));
     } catch (MarkedYamlEngineException e) {
       int line = e.getProblemMark().map(mark -> mark.getLine() + 1).orElse(1);

@@ -213,7 +213,8 @@
       <dependency>
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>
-        <version>3.2</version>
+        <!-- From 3.1 on, a block of text that ends a file gets a line break that the file does not have. -->
+        <version>2.10</version>
       </dependency>
       <dependency>
         <groupId>io.etcd</groupId>
@@ -750,8 +751,8 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <!-- InlineMeSuggester asks deprecated methods for an annotation that metastore-api does not depend on. -->
-                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/.* -Xep:InlineMeSuggester:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                <!-- MixedMutabilityReturnType forbids returning List.of() beside an ArrayList, and would cost a copy of each such list. -->
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/.* -Xep:MixedMutabilityReturnType:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>

@@ -138,7 +138,9 @@ final class YamlDocument {
   }
 
   private Optional<Node> compose(byte[] content) throws ConfigException {
-    LoadSettings settings = LoadSettings.builder().setLabel(file).build();
+    // One buffer for all, because the library fails if a buffer ends within a surrogate pair.
+    LoadSettings settings =
+        LoadSettings.builder().setLabel(file).setBufferSize(content.length).build();
     StringWriter whole = new StringWriter();
     try (Reader saved = new YamlUnicodeReader(new ByteArrayInputStream(content))) {
       saved.transferTo(whole);
@@ -163,7 +165,8 @@ final class YamlDocument {
       boolean tab = text.lines().skip(line - 1L).limit(1).anyMatch(one -> one.matches(" *\t.*"));
       String hint = tab ? "; indent with spaces, not with tabs" : SafeText.invisibleHint(text);
       throw new ConfigException(file + ":" + line + ": is not YAML: " + e.getProblem() + hint);
-    } catch (YamlEngineException e) {
+    } catch (YamlEngineException | IllegalArgumentException e) {
+      // The second is the library's answer to some escapes.
       throw new ConfigException(file + ": is not YAML: " + e.getMessage());
     }
   }

@@ -11,6 +11,7 @@ import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.StandardStreams;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +48,14 @@ final class NamedContextTest {
             words, out, new StandardStreams(password, out, out, Set.of(), environment));
     assertEquals(exitCode, code, () -> command + ": " + text.toString(UTF_8));
     return text.toString(UTF_8);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"#", "# "})
+  void aLongCommentMayConsistOfSurrogatePairs(String start) throws IOException {
+    String text = start + "😀".repeat(40_000) + "\ncontexts: {prod: {endpoints: a.invalid:1}}";
+    Files.writeString(folder.resolve("contexts.yaml"), text);
+    assertTrue(run(0, "context list").contains("prod"));
   }
 
   @Test

@@ -161,6 +161,7 @@ final class ConfigFileTest {
           quota-backend-bytes: 8GB|must be a whole number
           name: a¶ →max-txn-ops: 7|f:2: is not YAML
           name:\u00a0a¶max-txn-ops: 7|the file has the invisible character U+00A0
+          data-dir: "C:\\UFFFFFFFF"|f: is not YAML
           name: {{ inventory_hostname }}|not a mapping
           client-transport-security: &a {<<: *a}|f:1: << must name other mappings
           """)
@@ -168,6 +169,13 @@ final class ConfigFileTest {
     Path file = file(text);
     String message = withoutFolder(assertThrows(ConfigException.class, () -> read(file)));
     assertTrue(message.contains(reason), message);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"#", "# "})
+  void aLongCommentMayConsistOfSurrogatePairs(String start) throws Exception {
+    Path file = file(start + "😀".repeat(2000) + "¶name: a");
+    assertEquals(meaning(ofFlags("name=a")), meaning(read(file)));
   }
 
   @Test

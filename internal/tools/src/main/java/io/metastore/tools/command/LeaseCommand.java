@@ -137,7 +137,10 @@ final class LeaseCommand extends ClientCommand {
     return connected(
         store -> {
           Duration ttl = renew(store, id);
-          while (!once) {
+          if (once) {
+            return 0;
+          }
+          while (true) {
             TaskScope.pause(ttl.toNanos() / 3);
             try {
               ttl = renew(store, id);
@@ -145,7 +148,6 @@ final class LeaseCommand extends ClientCommand {
               out().note("Not renewed, trying again: " + ClusterFailures.reason(e));
             }
           }
-          return 0;
         });
   }
 

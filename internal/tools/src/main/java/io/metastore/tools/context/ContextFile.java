@@ -1,5 +1,7 @@
 package io.metastore.tools.context;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.metastore.api.file.PrivateFiles;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.SafeText;
@@ -8,9 +10,11 @@ import io.metastore.tools.transfer.SavedText;
 import io.metastore.tools.transfer.TightComments;
 import io.metastore.tools.transfer.WholeFile;
 import io.metastore.tools.transfer.YamlOutput;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.StringReader;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -140,8 +144,8 @@ public final class ContextFile {
     StringWriter text = new StringWriter();
     try (InputStream file = Files.newInputStream(path)) {
       new SavedText(file, path.toString(), CHARS_MAX).transferTo(text);
-      top = new Compose(LoadSettings.builder().build()).composeString(text.toString());
-      tightComments = TightComments.lines(new StringReader(text.toString()));
+      top = new Compose(LoadSettings.builder().build()).composeReader(reader(text));
+      tightComments = TightComments.lines(reader(text));
     } catch (MarkedYamlEngineException e) {
       int line = e.getProblemMark().map(mark -> mark.getLine() + 1).orElse(1);
       throw CommandFailure.usage(
@@ -163,6 +167,11 @@ public final class ContextFile {
     }
     Node name = fields.get("current");
     current = name == null || text(name).isEmpty() ? null : text(name);
+  }
+
+  /** The YAML library fails if a read ends within a surrogate pair. A decoder's reads never do. */
+  private static Reader reader(StringWriter text) {
+    return new InputStreamReader(new ByteArrayInputStream(text.toString().getBytes(UTF_8)), UTF_8);
   }
 
   private ClusterAccess context(Node node, Path home) {

@@ -100,6 +100,11 @@ final class KeyFileTest {
     assertEquals(expected, read(windows.getBytes(StandardCharsets.UTF_16BE)));
   }
 
+  @Test
+  void aBlockThatEndsTheFileGetsNoLineBreak() throws IOException {
+    assertEquals(Map.of(Bytes.of("k"), Bytes.of("a\nb")), read("k: |\n  a\n  b".getBytes(UTF_8)));
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

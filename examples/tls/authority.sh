@@ -11,6 +11,7 @@ x509_extensions = authority
 [name]
 [authority]
 basicConstraints = critical,CA:true
+keyUsage = critical,keyCertSign,cRLSign
 subjectKeyIdentifier = hash
 END
 openssl req -x509 -config "$1/ca.conf" -sha256 -days 3650 \

@@ -9,6 +9,8 @@ authority=$1 file=$2 name=$3 hosts=${4:-}
 {
   # A member is a client of the other members, too.
   echo "extendedKeyUsage=clientAuth${hosts:+,serverAuth}"
+  # Python's clients require this, and the openssl of macOS does not add it by itself.
+  echo 'authorityKeyIdentifier=keyid'
   echo "${hosts:+subjectAltName=$hosts}"
 } > "$file.extensions"
 openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -pkeyopt ec_param_enc:named_curve -nodes \

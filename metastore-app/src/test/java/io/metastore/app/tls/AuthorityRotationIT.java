@@ -65,6 +65,13 @@ final class AuthorityRotationIT {
     return new KeyFiles(folder.resolve(name + ".crt"), folder.resolve(name + ".key"));
   }
 
+  @Test
+  void theCertificatesPassTheStrictCheckThatPythonMakes() throws Exception {
+    script("authority.sh", "ca");
+    script("issue.sh", "ca", "n1", "n1", HOSTS);
+    script(OPENSSL.toString(), "verify", "-x509_strict", "-CAfile", "ca/ca.crt", "n1.crt");
+  }
+
   private void copyToMembers(Path file, String name) throws IOException {
     for (String member : NAMES) {
       Files.write(folder.resolve(member).resolve(name), Files.readAllBytes(file));

@@ -274,9 +274,10 @@ final class OutagesIT {
       }
       cluster.awaitServing();
       int port = cluster.clientPort("n1");
-      String status = new Verdicts(port, false).awaitStatus(port, 0, "2 of 2 members up");
-      assertTrue(
-          status.contains("Note: Member n2 is up, but does not answer this command"), status);
+      // The note needs the client URL of n2, which n2 publishes a little after its start.
+      String note = "Note: Member n2 is up, but does not answer this command";
+      String status = new Verdicts(port, false).awaitStatus(port, 0, note);
+      assertTrue(status.contains("2 of 2 members up"), status);
     }
   }
 

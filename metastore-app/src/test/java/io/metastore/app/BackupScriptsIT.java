@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.ConnectOptions;
 import io.metastore.client.RemoteSnapshot;
+import io.metastore.support.Incompressible;
 import io.metastore.support.TestThread;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
@@ -170,7 +171,7 @@ final class BackupScriptsIT {
     servers.add(killed);
     try (TestClient client = TestClient.of(killed)) {
       // More than a client takes that does not read.
-      String megabyte = "v".repeat(1 << 20);
+      String megabyte = Incompressible.text(1 << 20);
       for (int i = 0; i < 16; i++) {
         client.put("key" + i, megabyte);
       }

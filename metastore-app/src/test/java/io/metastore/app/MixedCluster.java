@@ -23,6 +23,7 @@ import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.StatusResponse;
+import io.metastore.support.Incompressible;
 import io.metastore.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -187,7 +188,7 @@ final class MixedCluster implements AutoCloseable {
     var put =
         PutRequest.newBuilder()
             .setKey(BALLAST)
-            .setValue(ByteString.copyFrom(new byte[BALLAST_BYTES]))
+            .setValue(ByteString.copyFrom(Incompressible.bytes(BALLAST_BYTES)))
             .build();
     for (int member = 0; member < MEMBERS; member++) {
       while (RaftLogFile.segments(data(member).resolve("log")).first() == 0) {

@@ -25,6 +25,7 @@ import io.metastore.raft.membership.ClusterLog;
 import io.metastore.raft.options.RemovedException;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.RatisMembership;
+import io.metastore.support.Incompressible;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -286,7 +287,7 @@ class ClusterMembersIT {
       // More than one request of the leader has room for.
       List<String> written = List.of("a", "b", "c", "d", "e", "f", "g");
       for (String key : written) {
-        put(cluster.node(lost), key, "v".repeat(1_000_000));
+        put(cluster.node(lost), key, Incompressible.text(1_000_000));
       }
       // Or the loss of one could cost the only other copy than the leader's.
       TestCluster.until(

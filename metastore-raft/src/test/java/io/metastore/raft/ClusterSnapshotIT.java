@@ -18,11 +18,11 @@ import io.metastore.core.message.PutRequest;
 import io.metastore.raft.apply.Flusher;
 import io.metastore.raft.apply.LogRetention;
 import io.metastore.support.ForwardingEngine;
+import io.metastore.support.Incompressible;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -47,9 +47,7 @@ class ClusterSnapshotIT {
   @TempDir private Path temp;
 
   private static void fillLog(Node node) throws Exception {
-    byte[] incompressible = new byte[VALUE_BYTES];
-    new Random(1).nextBytes(incompressible);
-    ByteString value = ByteString.copyFrom(incompressible);
+    ByteString value = ByteString.copyFrom(Incompressible.bytes(VALUE_BYTES));
     for (int i = 0; i < VALUES; i++) {
       get(
           node.store()

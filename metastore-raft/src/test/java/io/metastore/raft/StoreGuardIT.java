@@ -35,6 +35,7 @@ import io.metastore.protocol.logging.EventLog;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.ratis.peer.RatisIds;
+import io.metastore.support.Incompressible;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -165,7 +166,7 @@ final class StoreGuardIT {
       // The log is much longer than the store, so the snapshot arrives first.
       long revision = 0;
       for (int i = 0; i < 60; i++) {
-        revision = put(writer, "large", "x".repeat(1 << 20));
+        revision = put(writer, "large", Incompressible.text(1 << 20));
       }
       var compaction = CompactionRequest.newBuilder().setRevision(revision).setPhysical(true);
       get(writer.store().compact(compaction.build(), TIMEOUT));

@@ -6,13 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.metastore.api.Metastore;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.support.Incompressible;
 import io.metastore.testkit.Await;
 import io.vertx.core.Promise;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.spi.cluster.RegistrationInfo;
-import java.util.Base64;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -32,9 +31,7 @@ final class FullStoreIT {
               .eventBus()
               .consumer("old", got -> received.complete(got.body()))
               .completion());
-      byte[] incompressible = new byte[QUOTA_BYTES];
-      new Random(1).nextBytes(incompressible);
-      String large = Base64.getEncoder().encodeToString(incompressible);
+      String large = Incompressible.text(2 * QUOTA_BYTES);
       assertThrows(MetastoreException.class, () -> store.put("large", large));
 
       TestNodes.Node added =

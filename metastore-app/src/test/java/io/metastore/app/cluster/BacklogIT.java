@@ -20,6 +20,7 @@ import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
+import io.metastore.support.Incompressible;
 import io.metastore.support.history.Action;
 import io.metastore.testkit.Await;
 import java.io.IOException;
@@ -30,7 +31,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("loads")
 final class BacklogIT {
-  private static final ByteString VALUE = incompressible(1_000_000);
+  private static final ByteString VALUE = ByteString.copyFrom(Incompressible.bytes(1_000_000));
 
   /** More than the heap. */
   private static final int MANY = 170;
@@ -90,12 +90,6 @@ final class BacklogIT {
   @TempDir private static Path folder;
 
   private static final List<Member> MEMBERS = new ArrayList<>();
-
-  private static ByteString incompressible(int size) {
-    byte[] bytes = new byte[size];
-    new Random(1).nextBytes(bytes);
-    return ByteString.copyFrom(bytes);
-  }
 
   @BeforeAll
   static void start() throws Exception {

@@ -3,6 +3,7 @@ package io.metastore.app.cluster;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.support.Incompressible;
 import io.metastore.support.history.Action;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,7 +73,7 @@ enum DiskFault implements FaultRun.Trouble {
     List<String> others = new ArrayList<>(cluster.names());
     others.remove(member);
     // The log has preallocated space.
-    String ballast = "x".repeat(BALLAST_BYTES);
+    String ballast = Incompressible.text(BALLAST_BYTES);
     cluster.await(
         member + " ends",
         () -> {

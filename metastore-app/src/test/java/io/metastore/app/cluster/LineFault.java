@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.app.RaftLogFile;
 import io.metastore.app.ServerProcess;
+import io.metastore.support.Incompressible;
 import io.metastore.support.history.Action;
 import io.metastore.testkit.Await;
 import java.io.IOException;
@@ -24,7 +25,7 @@ enum LineFault implements FaultRun.Trouble {
       ProcessCluster cluster = run.cluster();
       String leader = cluster.leader();
       MemberClient writer = cluster.client(leader);
-      Action put = new Action.Put("x".repeat(BALLAST_BYTES));
+      Action put = new Action.Put(Incompressible.text(BALLAST_BYTES));
       while (!isPurged(cluster)) {
         for (int i = 0; i < BALLASTS; i++) {
           cluster.await("ballast", () -> writer.run("ballast", put).isAcknowledged());

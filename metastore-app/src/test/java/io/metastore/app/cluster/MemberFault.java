@@ -3,6 +3,7 @@ package io.metastore.app.cluster;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.metastore.app.RaftLogFile;
+import io.metastore.support.Incompressible;
 import io.metastore.support.history.Action;
 import io.metastore.testkit.network.LinkFault;
 import java.io.IOException;
@@ -135,7 +136,7 @@ enum MemberFault implements FaultRun.Trouble {
       MemberClient writer = cluster.client(leader);
       Path log = cluster.data(leader).resolve("log");
       long lacking = RaftLogFile.segments(log).last();
-      Action put = new Action.Put("x".repeat(BALLAST_BYTES));
+      Action put = new Action.Put(Incompressible.text(BALLAST_BYTES));
       long end = System.nanoTime() + PURGE_NANOS_MAX;
       // The leader keeps 512 MiB of its log for the member.
       do {

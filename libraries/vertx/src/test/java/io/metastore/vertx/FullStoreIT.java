@@ -31,7 +31,7 @@ final class FullStoreIT {
               .eventBus()
               .consumer("old", got -> received.complete(got.body()))
               .completion());
-      String large = Incompressible.text(2 * QUOTA_BYTES);
+      String large = Incompressible.text(QUOTA_BYTES);
       assertThrows(MetastoreException.class, () -> store.put("large", large));
 
       TestNodes.Node added =

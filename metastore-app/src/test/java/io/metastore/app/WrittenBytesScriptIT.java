@@ -33,14 +33,15 @@ final class WrittenBytesScriptIT {
                 "PORT", Integer.toString(RealLoadsScriptIT.firstOfConsecutivePorts()),
                 "SERVERS", "rocksdb",
                 "ROWS", "objects peers volume large cold"));
+    // With fewer keys, many updates are conflicts, whose values are sent but not counted.
     settings.putAll(
-        Map.of("ROUNDS", "1", "KEYS", "600", "WARMUP", "1", "DURATION", "2", "COLD", "3"));
+        Map.of("ROUNDS", "1", "KEYS", "6000", "WARMUP", "1", "DURATION", "2", "COLD", "3"));
     String script = Path.of("../tests/benchmarks/written-bytes.sh").toAbsolutePath().toString();
 
     Command run = Command.run(folder, settings, script);
 
     assertEquals(0, run.exitCode(), run::toString);
-    Pattern measured = Pattern.compile("(each byte|directory.*|per s) \\| [1-9]");
+    Pattern measured = Pattern.compile("(each byte|directory.*|per s) \\| (0\\.)?[1-9]");
     assertEquals(10, measured.matcher(run.output()).results().count(), run::toString);
     // Unpacked values would be at least 2: each of them reaches two members.
     Pattern packed = Pattern.compile("between the members for each byte \\| 1\\.");

@@ -20,7 +20,7 @@ final class GatewayClientsIT {
   /** Runs tests at the same time, because most of them wait. Prints those that fail. */
   private static final String RUNNER =
       """
-      import concurrent.futures, multiprocessing, os, sys, unittest
+      import concurrent.futures, os, sys, unittest
 
       port, *modules = sys.argv[1:]
       os.environ["TOOZ_TEST_ETCD_PORT"] = port
@@ -41,13 +41,14 @@ final class GatewayClientsIT {
           unittest.defaultTestLoader.loadTestsFromName(name).run(result)
           return [name + ": " + text for _, text in result.errors + result.failures]
 
-      # A forked worker does not run this script again, as a spawned one would.
-      multiprocessing.set_start_method("fork")
-      every = list(names(unittest.defaultTestLoader.loadTestsFromNames(modules)))
-      # What the tests print goes to the standard error.
-      with concurrent.futures.ProcessPoolExecutor(12, initializer=os.dup2, initargs=(2, 1)) as pool:
-          failures = sum(pool.map(run, every), [])
-      print("more than 10 tests" if len(every) > 10 else every, *failures)
+      # Each worker process imports this script.
+      if __name__ == "__main__":
+          every = list(names(unittest.defaultTestLoader.loadTestsFromNames(modules)))
+          # What the tests print goes to the standard error.
+          pool = concurrent.futures.ProcessPoolExecutor(12, initializer=os.dup2, initargs=(2, 1))
+          with pool:
+              failures = sum(pool.map(run, every), [])
+          print("more than 10 tests" if len(every) > 10 else every, *failures)
       """;
 
   @TempDir private static Path folder;

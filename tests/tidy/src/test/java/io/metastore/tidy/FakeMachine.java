@@ -21,7 +21,7 @@ final class FakeMachine {
   FakeMachine(Path root) throws IOException {
     this.root = root.toRealPath();
     // Only what the scripts use, so that no java and no mvn of the real machine is on PATH.
-    install("sed", "dirname", "readlink", "find", "head", "flock");
+    install("sed", "dirname", "readlink", "find", "head", "flock", "touch");
     set("PATH", this.root.resolve("path").toString());
     set("HOME", this.root.resolve("home").toString());
     set("METASTORE_JAVA_ROOT", this.root.toString());

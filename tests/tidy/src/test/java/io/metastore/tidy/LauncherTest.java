@@ -332,16 +332,41 @@ class LauncherTest {
   }
 
   @Test
-  void aFailedBuildEndsTheStart() throws Exception {
+  void aBuildThatLeavesTheArchiveAsItIsRunsOnce() throws Exception {
+    String launcher = outdatedClone("exit 0", "echo runs");
+    assertTrue(machine.run(launcher).errors().startsWith("metastore: building"));
+    assertEquals(new Outcome(0, "runs", ""), machine.run(launcher));
+  }
+
+  @Test
+  void aBuildLeavesTheInputToTheCommand() throws Exception {
+    String launcher = outdatedClone("read -r line; exit 0", "read -r line; echo \"got $line\"");
+    Outcome outcome = machine.run("/bin/sh", "-c", "echo value | \"$0\" put key", launcher);
+    assertEquals("got value", outcome.output(), outcome::errors);
+  }
+
+  /** Returns the launcher of a clone whose archive is older than its sources. */
+  private String outdatedClone(String build, String program) throws Exception {
     Path clone = machine.distribution("clone", sources);
     Files.delete(clone.resolve("lib"));
     Files.writeString(clone.resolve("pom.xml"), "<version>1.2</version>\n");
-    machine.executable(clone.resolve("mvnw"), "echo the reason; exit 1");
-    Outcome outcome = machine.run(clone.resolve("bin/metastore").toString());
+    machine.executable(clone.resolve("mvnw"), build);
+    Path target = clone.resolve("metastore-app/target");
+    machine.executable(target.resolve("metastore-1.2/bin/metastore"), program);
+    Path archive = Files.createFile(target.resolve("metastore-1.2.tar.gz"));
+    Files.setLastModifiedTime(archive, FileTime.from(Instant.EPOCH));
+    return clone.resolve("bin/metastore").toString();
+  }
+
+  @Test
+  void aFailedBuildEndsTheStart() throws Exception {
+    String launcher = outdatedClone("echo the reason; exit 1", "echo runs");
+    Outcome outcome = machine.run(launcher);
     assertEquals(1, outcome.exitCode());
     assertEquals("", outcome.output());
     assertTrue(outcome.errors().contains("the reason"), outcome::errors);
     assertTrue(outcome.errors().contains("metastore: the build failed"), outcome::errors);
+    assertEquals(outcome, machine.run(launcher), "the next start builds again");
   }
 
   private Outcome mvnw(String... arguments) throws Exception {

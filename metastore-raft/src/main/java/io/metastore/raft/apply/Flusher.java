@@ -22,6 +22,10 @@ import org.slf4j.LoggerFactory;
  * counts with a fixed size besides its own. It spends about a tenth of the time on flushes, because
  * the cost of a flush may grow with the size of the store.
  *
+ * <p>What must hold: no pause outlasts {@link #PAUSE_BYTES_MAX} of log. The cost of a flush may
+ * also grow with the log before it. Each pause would then be longer than the last, and so would the
+ * log.
+ *
  * <p>Thread-safe.
  */
 public final class Flusher {
@@ -37,6 +41,12 @@ public final class Flusher {
    */
   public static final long ENTRY_BYTES = 6 << 10;
 
+  /**
+   * Size of the entries since the last flush began that ends the pause. The log has two such
+   * intervals and what arrives during a flush, which together should fit into its limit.
+   */
+  static final long PAUSE_BYTES_MAX = LogRetention.BYTES_MAX / 8 * 3;
+
   /** Longest time of the last flush with which the close flushes again for a faster next start. */
   private static final Duration LAST_FLUSH_MAX = Duration.ofSeconds(1);
 
@@ -47,7 +57,10 @@ public final class Flusher {
   private final PublishedViews views;
   private final AtomicLong unflushedBytes = new AtomicLong();
   private final AtomicLong loggedBytes = new AtomicLong();
+  // Without the fixed sizes, and since the loop's own last flush, because only that purges the log.
+  private final AtomicLong intervalBytes = new AtomicLong();
   private final Semaphore due = new Signals();
+  private final Semaphore overdue = new Signals();
   // Never goes back.
   private final AtomicReference<StoreState> flushed;
   private volatile long lastFlushNanos;
@@ -69,8 +82,12 @@ public final class Flusher {
    * @param purge called after each flush with the log index up to which the engine is durable
    */
   public void start(TaskScope scope, LongConsumer purge) {
+    start(scope, purge, new Pace(PAUSE_FACTOR, LAST_FLUSH_MAX));
+  }
+
+  void start(TaskScope scope, LongConsumer purge, Pace pace) {
     // A platform thread: a flush is one long native call.
-    scope.forkPlatform("flush", () -> flushLoop(purge));
+    scope.forkPlatform("flush", () -> flushLoop(purge, pace));
   }
 
   /** Returns the state up to which the engine is durable. */
@@ -110,6 +127,11 @@ public final class Flusher {
     if (unflushed >= FLUSH_BYTES && unflushed - added < FLUSH_BYTES) {
       request();
     }
+    long interval = intervalBytes.addAndGet(logBytes);
+    if (interval >= PAUSE_BYTES_MAX && interval - logBytes < PAUSE_BYTES_MAX) {
+      overdue.release();
+      request();
+    }
     // After a crash, a store that still looks sealed would give way to a restore of the archive.
     boolean wasSealed = sealed;
     sealed = views.state().isSealed();
@@ -138,13 +160,15 @@ public final class Flusher {
     }
   }
 
-  private void flushLoop(LongConsumer purge) throws InterruptedException {
-    Pace pace = new Pace(PAUSE_FACTOR, LAST_FLUSH_MAX);
+  private void flushLoop(LongConsumer purge, Pace pace) throws InterruptedException {
     while (true) {
       due.acquire();
+      // In this order, so that no signal for the next interval is lost.
+      overdue.drainPermits();
+      intervalBytes.set(0);
       flush();
       purge.accept(flushed.get().appliedIndex());
-      TaskScope.pause(pace.pauseNanos(lastFlushNanos));
+      var unused = overdue.tryAcquire(pace.pauseNanos(lastFlushNanos), TimeUnit.NANOSECONDS);
     }
   }
 

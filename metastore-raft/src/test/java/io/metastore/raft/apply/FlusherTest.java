@@ -17,11 +17,13 @@ import io.metastore.core.message.MemberCommand;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.Seal;
 import io.metastore.core.message.SealChange;
+import io.metastore.core.task.Pace;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.HookedProvider;
 import io.metastore.testkit.storage.TestThreads;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,6 +41,7 @@ final class FlusherTest {
   private final AtomicInteger purges = new AtomicInteger();
   private final TaskScope scope = TaskScope.open("test");
   private volatile boolean broken;
+  private volatile Runnable duringFlush = () -> {};
   private StorageEngine engine;
   private StateMachine machine;
   private Flusher flusher;
@@ -53,6 +56,7 @@ final class FlusherTest {
 
   private void beforeFlush() {
     flushes.incrementAndGet();
+    duringFlush.run();
     if (broken) {
       throw new StorageException("the disk of this test is full");
     }
@@ -90,6 +94,36 @@ final class FlusherTest {
     flusher.applied(0, Flusher.FLUSH_BYTES);
     TestThreads.await("the log is purged again", () -> purges.get() == 2);
     assertEquals(2, flusher.flushed().appliedIndex());
+  }
+
+  @Test
+  void muchLogEndsThePauseAfterASlowFlush() throws Exception {
+    flusher.start(scope, index -> purges.incrementAndGet(), endlessPauses());
+    flusher.request();
+    for (int round = 1; round <= 5; round++) {
+      awaitPurges(round);
+      flusher.applied(1, Flusher.PAUSE_BYTES_MAX - 1);
+      // A flush by another thread purges nothing, so the log still counts.
+      flusher.flush();
+      flusher.applied(1, 1);
+    }
+    awaitPurges(6);
+  }
+
+  @Test
+  void logThatArrivesDuringAFlushEndsThePauseAfterIt() throws Exception {
+    duringFlush = () -> flusher.applied(1, flushes.get() < 5 ? Flusher.PAUSE_BYTES_MAX : 0);
+    flusher.start(scope, index -> purges.incrementAndGet(), endlessPauses());
+    flusher.request();
+    awaitPurges(5);
+  }
+
+  private static Pace endlessPauses() {
+    return new Pace(Integer.MAX_VALUE, Duration.ofSeconds(1));
+  }
+
+  private void awaitPurges(int count) throws Exception {
+    TestThreads.await("purge " + count, () -> purges.get() == count);
   }
 
   @Test

@@ -154,7 +154,10 @@ final class NativeOptions implements AutoCloseable {
         .setInfoLogLevel(InfoLogLevel.ERROR_LEVEL)
         .setKeepLogFileNum(2)
         .setMaxLogFileSize(MIB)
-        // No periodic background work.
+        // The end of a view starts no merge. Without commits, only this timer frees what the view
+        // has kept, and a store at its quota gets no commits.
+        .setMaxCompactionTriggerWakeupSeconds(5)
+        // No periodic statistics.
         .setStatsDumpPeriodSec(0)
         .setStatsPersistPeriodSec(0);
   }

@@ -109,7 +109,7 @@ final class RocksDbView implements StorageView {
     }
     enter();
     try (ReadOptions batch = new ReadOptions()) {
-      // Later reads trust the blocks in the cache.
+      // Later reads trust the blocks in the cache. The cache of rows is filled in any case.
       batch.setSnapshot(snapshot).setVerifyChecksums(verify).setFillCache(verify);
       List<byte[]> wanted = positions.stream().map(keys::get).toList();
       List<ColumnFamilyHandle> families =

@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
  * counts with a fixed size besides its own. It spends about a tenth of the time on flushes, because
  * the cost of a flush may grow with the size of the store.
  *
- * <p>What must hold: no pause outlasts {@link #PAUSE_BYTES_MAX} of log. The cost of a flush may
- * also grow with the log before it. Each pause would then be longer than the last, and so would the
- * log.
+ * <p>The limit of the log comes before that share: no pause outlasts {@link #PAUSE_BYTES_MAX} of
+ * log. The cost of a flush may also grow with the log before it. Each pause would then be longer
+ * than the last, and so would the log.
  *
  * <p>Thread-safe.
  */

@@ -1,11 +1,13 @@
 package io.metastore.raft.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Bytes;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.WatchOptions;
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.Damage;
 import io.metastore.raft.Nodes;
 import io.metastore.raft.directory.StoreFolders;
@@ -50,12 +52,17 @@ final class RepairedStoreIT {
         Metastore second = open("b")) {
       List<String> written = new ArrayList<>();
       try (Metastore own = open("c")) {
+        // A new cluster takes writes before it has its version, and with that its blob files.
+        Await.until(
+            "the version", () -> own.admin().clusterVersion() >= ClusterVersion.V7.number());
         for (int n = 0; n < KEYS; n++) {
           byte[] value = new byte[100_000];
           new Random(n).nextBytes(value);
           written.add("bulk/" + n);
           own.put(Bytes.of(written.getLast()), Bytes.copyOf(value));
         }
+        // The read waits until this member has applied the puts.
+        assertTrue(own.get(written.getLast()).isPresent());
       }
       Path file =
           Stream.of(

@@ -20,6 +20,17 @@ public final class Figures implements NodeMetrics {
   private final AtomicInteger promoted = new AtomicInteger();
   private final AtomicInteger barriersFailed = new AtomicInteger();
   private final AtomicInteger differences = new AtomicInteger();
+  private volatile Runnable onArchived = () -> {};
+
+  /** Sets what the archiver's thread does after each part. */
+  void onArchived(Runnable action) {
+    onArchived = action;
+  }
+
+  @Override
+  public void archived(long timeMillis) {
+    onArchived.run();
+  }
 
   @Override
   public void heartbeatAnswered(long member, long durationNanos) {

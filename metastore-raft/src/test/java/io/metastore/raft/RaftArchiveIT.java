@@ -19,12 +19,17 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 
 /** Archives that running members write. */
 class RaftArchiveIT {
@@ -129,6 +134,38 @@ class RaftArchiveIT {
       past.start("n1");
       past.awaitReady();
       assertEquals(List.of("key0"), keys(past.node("n1")));
+    }
+  }
+
+  @Test
+  @Tag("loads")
+  void anArchiveThatABulkLoadOutrunsCatchesUp(
+      @TempDir(factory = TempDirFactory.Standard.class) Path disk) throws Exception {
+    archive = Files.createDirectory(disk.resolve("archive"));
+    byte[] noise = new byte[750_000];
+    new Random(1).nextBytes(noise);
+    String megabyte = Base64.getEncoder().encodeToString(noise);
+    CompletableFuture<Void> resumed = new CompletableFuture<>();
+    try (TestCluster cluster = new TestCluster(disk.resolve("cluster"), "rocksdb")) {
+      cluster.archiveTo(
+          BackupPlan.archive(archive.toUri()).withLogInterval(Duration.ofSeconds(40)));
+      cluster.reserve("n1");
+      cluster.start("n1");
+      cluster.awaitReady();
+      archived(1);
+      long last = 0;
+      try {
+        for (int n = 0; n < 900; n++) {
+          if (n == 150) {
+            cluster.figures("n1").onArchived(resumed::join);
+          }
+          last = put(cluster.node("n1"), "key" + n, megabyte);
+        }
+      } finally {
+        resumed.complete(null);
+      }
+      archived(last);
+      assertIntact(1);
     }
   }
 

@@ -1,7 +1,13 @@
 package io.metastore.raft.archive;
 
+import io.metastore.core.mvcc.StoreState;
+import java.time.InstantSource;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 
 /**
  * Times at which this member had applied the entries of its log. Every member records them, because
@@ -13,23 +19,42 @@ import java.util.TreeMap;
  *   at(813)    10:00:00.5
  * </pre>
  *
- * <p>Belongs to one thread.
+ * <p>Thread-safe.
  */
 final class AppliedTimes {
   /** Number of observations that are kept: half an hour under load. */
   static final int OBSERVATIONS_MAX = 3600;
 
-  // By log index.
-  private final TreeMap<Long, Long> observations = new TreeMap<>();
+  /** State of the store at a time. A part of the archive can end only at such a state. */
+  record Observation(StoreState state, long timeMillis) {}
 
-  /** Records that an entry is the last applied one. */
-  void observe(long index, long timeMillis) {
-    if (!observations.isEmpty() && observations.lastKey() >= index) {
-      return;
-    }
-    observations.put(index, timeMillis);
-    if (observations.size() > OBSERVATIONS_MAX) {
-      observations.remove(observations.firstKey());
+  private final Supplier<StoreState> states;
+  private final InstantSource clock;
+  // Makes the order of the states that of their times.
+  private final ReentrantLock observing = new ReentrantLock();
+  // By log index.
+  private final NavigableMap<Long, Observation> observations = new ConcurrentSkipListMap<>();
+
+  AppliedTimes(Supplier<StoreState> states, InstantSource clock) {
+    this.states = states;
+    this.clock = clock;
+  }
+
+  /** Returns the present state and time, and records them if the state has further entries. */
+  Observation observe() {
+    observing.lock();
+    try {
+      Observation now = new Observation(states.get(), clock.millis());
+      long index = now.state().appliedIndex();
+      if (observations.ceilingKey(index) == null) {
+        observations.put(index, now);
+      }
+      if (observations.size() > OBSERVATIONS_MAX) {
+        observations.remove(observations.firstKey());
+      }
+      return now;
+    } finally {
+      observing.unlock();
     }
   }
 
@@ -39,10 +64,15 @@ final class AppliedTimes {
    * @param index not after the last observed entry
    */
   long at(long index) {
-    Map.Entry<Long, Long> observation = observations.ceilingEntry(index);
+    Map.Entry<Long, Observation> observation = observations.ceilingEntry(index);
     if (observation == null) {
       throw new IllegalStateException("entry " + index + " is after " + observations.lastKey());
     }
-    return observation.getValue();
+    return observation.getValue().timeMillis();
+  }
+
+  /** Returns the observation at which an entry was the last applied one, if there was one. */
+  Optional<Observation> after(long index) {
+    return Optional.ofNullable(observations.get(index));
   }
 }

@@ -61,7 +61,7 @@ public final class Archiver {
 
   /**
    * Number of entries after which the task pauses for as long as they took, so that clients do not
-   * wait for a processor.
+   * wait for a processor. A look that has copied a whole part is behind, and pauses no more.
    */
   private static final int ENTRIES_AT_ONCE = 64;
 
@@ -115,10 +115,10 @@ public final class Archiver {
 
   private final BackupPlan plan;
   private final Source member;
-  private final InstantSource clock;
   private final NodeMetrics metrics;
   private final ArchiveAlarm alarm;
   private final ArchiveProgress progress;
+  private final AppliedTimes times;
   private final Location archive;
   private final Duration patience;
   private final Semaphore wake = new Semaphore(0);
@@ -129,15 +129,15 @@ public final class Archiver {
   private volatile long archivedIndex;
   // The series to which this member has just written a part; otherwise null.
   private volatile @Nullable ArchiveSeries written;
-  // Beginning of the present look, on the clock of System.nanoTime(); null between two looks.
+  // When the present look last advanced, on the clock of System.nanoTime(); null between looks.
   private volatile @Nullable Long lookSince;
+  // Null unless this member writes the archive. Only the task uses the object.
+  private volatile @Nullable SeriesWriter writer;
 
   // The fields below belong to the task.
-  private final AppliedTimes times = new AppliedTimes();
   private final StandIn standIn;
   private final OwnSeries own;
   private boolean standsIn;
-  private @Nullable SeriesWriter writer;
   // State of the store after the last entry that was copied.
   private StoreState copied = StoreState.empty();
   private long copiedMillis;
@@ -155,7 +155,7 @@ public final class Archiver {
     this.plan = plan;
     archive = Location.of(plan.target());
     this.member = member;
-    this.clock = clock;
+    times = new AppliedTimes(member.views()::state, clock);
     this.metrics = metrics;
     alarm = new ArchiveAlarm(member.name(), metrics);
     progress = new ArchiveProgress(plan.logInterval(), alarm, metrics);
@@ -181,6 +181,7 @@ public final class Archiver {
     // A platform thread, because calls of the file system may hang.
     scope.forkPlatformRetrying("archive", alarm.watching(ArchiveAlarm.Work.LOG, this::run));
     scope.forkEvery("archive-watch", plan.logInterval(), this::alarmIfStuck);
+    scope.forkEvery("archive-times", LOOK_INTERVAL, this::observeDuringLook);
   }
 
   /** Returns the layout of the snapshots that belong to this log. */
@@ -195,6 +196,11 @@ public final class Archiver {
    */
   public long archivedIndex() {
     return archivedIndex;
+  }
+
+  /** Returns true while this member writes the log into an archive that takes it. */
+  public boolean isCopying() {
+    return writer != null && !alarm.isFailing(ArchiveAlarm.Work.LOG);
   }
 
   /** Returns an index after which this member has applied no commands. */
@@ -247,6 +253,13 @@ public final class Archiver {
     }
   }
 
+  /** Gives the entries that arrive during a long look their times, and places for parts to end. */
+  private void observeDuringLook() {
+    if (lookSince != null) {
+      var unused = times.observe();
+    }
+  }
+
   /** Raises the alarm if a call of the file system does not return, as with a lost mount. */
   private void alarmIfStuck() {
     Long since = lookSince;
@@ -270,9 +283,9 @@ public final class Archiver {
       ledMembers = members;
       partNanos = System.nanoTime() - plan.logInterval().toNanos();
     }
-    StoreState state = member.views().state();
-    long now = clock.millis();
-    times.observe(state.appliedIndex(), now);
+    AppliedTimes.Observation present = times.observe();
+    StoreState state = present.state();
+    long now = present.timeMillis();
     boolean due =
         hurried.getAndSet(false)
             || last
@@ -352,12 +365,16 @@ public final class Archiver {
     }
   }
 
-  /** Copies all applied entries. Returns false if the log no longer has the next one. */
+  /**
+   * Copies all applied entries, and completes the parts that they fill before the last one. Returns
+   * false if the log no longer has the next entry.
+   */
   private boolean copy(SeriesWriter open, StoreState state, long now)
       throws IOException, InterruptedException {
     long started = System.nanoTime();
+    long lookBytes = 0;
     for (long index = open.lastIndex() + 1; index <= state.appliedIndex(); index++) {
-      if (index % ENTRIES_AT_ONCE == 0 && !closing) {
+      if (index % ENTRIES_AT_ONCE == 0 && !closing && lookBytes < PART_BYTES_MAX) {
         TaskScope.pause(System.nanoTime() - started);
         started = System.nanoTime();
       }
@@ -367,12 +384,29 @@ public final class Archiver {
       }
       if (!logged.get().group().isEmpty()) {
         open.add(entry(logged.get()));
-        partBytes += Flusher.ENTRY_BYTES + logged.get().group().size();
+        long bytes = Flusher.ENTRY_BYTES + logged.get().group().size();
+        partBytes += bytes;
+        lookBytes += bytes;
+        lookSince = System.nanoTime();
+      }
+      if (partBytes >= PART_BYTES_MAX && index < state.appliedIndex()) {
+        finishPartIfObserved(open, index);
+        started = System.nanoTime();
       }
     }
     copied = state;
     copiedMillis = now;
     return true;
+  }
+
+  private void finishPartIfObserved(SeriesWriter open, long index) throws IOException {
+    Optional<AppliedTimes.Observation> end = times.after(index);
+    if (end.isPresent()) {
+      copied = end.get().state();
+      copiedMillis = end.get().timeMillis();
+      finishPart(open);
+      alarm.succeeded(ArchiveAlarm.Work.LOG);
+    }
   }
 
   private ArchivedEntry entry(LogReader.LoggedEntry logged) {

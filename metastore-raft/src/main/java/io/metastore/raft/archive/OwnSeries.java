@@ -135,8 +135,11 @@ final class OwnSeries {
     long written = writer.complete().getIndex();
     LogPosition end = writer.series().partAfter(written).orElse(writer.complete());
     Map<Long, LogPosition> promises = writer.series().manifests().promises();
+    // The present state, because the log may have lost entries that came after the part.
     MemberLog log =
-        facts(state, Stream.concat(Stream.of(end), promises.values().stream()).toList());
+        facts(
+            member.views().state(),
+            Stream.concat(Stream.of(end), promises.values().stream()).toList());
     displaced = log.isForkedBy(promises, end, written);
     if (displaced) {
       // Claim now, as this look may be the last. A leader that only lacks entries may be deposed.

@@ -29,12 +29,16 @@ public record LogDemand(
 
   /**
    * Returns the log index up to which no member that answers needs the log. A replica counts only
-   * while it catches up by a snapshot, and only while the disks have enough room.
+   * while it catches up by a snapshot, and the archive only while this member copies into it. Both
+   * count only while the disks have enough room.
    */
   private long neededByAnswering() {
     long followers = Math.min(log.lowestMatchIndexOfActiveFollowers(), repair.getAsLong());
-    long replicas = log.lowestMatchIndexOfRecoveringReplicas();
-    return replicas < followers && !isSpaceScarce() ? replicas : followers;
+    long others = log.lowestMatchIndexOfRecoveringReplicas();
+    if (archiver != null && archiver.isCopying() && hasRoomForPart()) {
+      others = Math.min(others, archiver.archivedIndex());
+    }
+    return others < followers && !isSpaceScarce() ? others : followers;
   }
 
   /**
@@ -53,6 +57,11 @@ public record LogDemand(
     long members = log.lowestCommitIndex();
 
     return archiver == null ? members : Math.min(members, archiver.archivedIndex());
+  }
+
+  /** After a restart, all that the archive lacks is one part, which is collected on this disk. */
+  private boolean hasRoomForPart() {
+    return disks.store().path().toFile().getUsableSpace() > 2 * engine.sizes().totalBytes();
   }
 
   private boolean isSpaceScarce() {

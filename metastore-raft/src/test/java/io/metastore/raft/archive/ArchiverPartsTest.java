@@ -11,6 +11,7 @@ import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.apply.LocalProposals;
 import io.metastore.core.apply.StateMachine;
 import io.metastore.core.message.LogPosition;
+import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.Figures;
 import io.metastore.raft.Nodes;
@@ -22,6 +23,7 @@ import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -32,12 +34,24 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Decisions of the archiver, without files. */
 class ArchiverPartsTest {
+  private long applied;
+  private long millis;
+  private final AppliedTimes times =
+      new AppliedTimes(
+          () -> new StoreState(applied, 1, 1, StoreState.NEVER_COMPACTED, 0, 0),
+          () -> Instant.ofEpochMilli(millis));
+
+  private void observe(long index, long timeMillis) {
+    applied = index;
+    millis = timeMillis;
+    assertEquals(timeMillis, times.observe().timeMillis());
+  }
+
   @Test
   void anEntryHasTheFirstTimeAtWhichItWasSeenApplied() {
-    AppliedTimes times = new AppliedTimes();
-    times.observe(812, 1000);
-    times.observe(812, 1500);
-    times.observe(840, 2000);
+    observe(812, 1000);
+    observe(812, 1500);
+    observe(840, 2000);
     assertEquals(1000, times.at(1));
     assertEquals(1000, times.at(812));
     assertEquals(2000, times.at(813));
@@ -47,9 +61,8 @@ class ArchiverPartsTest {
 
   @Test
   void theOldestObservationsAreForgotten() {
-    AppliedTimes times = new AppliedTimes();
     for (int index = 1; index <= AppliedTimes.OBSERVATIONS_MAX + 1; index++) {
-      times.observe(index, 10L * index);
+      observe(index, 10L * index);
     }
     assertEquals(20, times.at(1));
   }

@@ -16,6 +16,9 @@ final class Packer extends OutputStream {
   /** Packed size in percent from which a search for repetitions is a waste of time. */
   private static final int SEARCHED_PERCENT_MAX = 60;
 
+  /** Packed size in percent from which the rest of the blocks without a search are only stored. */
+  private static final int CODED_PERCENT_MAX = 95;
+
   /** Blocks without a search after one that was a waste. */
   private static final int UNSEARCHED_BLOCKS = 15;
 
@@ -52,16 +55,22 @@ final class Packer extends OutputStream {
     while (!deflater.finished()) {
       deflate();
     }
+    boolean stores = unsearched > 1 && exceeds(CODED_PERCENT_MAX);
     if (unsearched > 0) {
       unsearched--;
-    } else if (100 * deflater.getBytesWritten() > SEARCHED_PERCENT_MAX * deflater.getBytesRead()) {
+    } else if (exceeds(SEARCHED_PERCENT_MAX)) {
       unsearched = UNSEARCHED_BLOCKS;
     }
     deflater.reset();
+    deflater.setLevel(stores ? Deflater.NO_COMPRESSION : Deflater.BEST_SPEED);
     deflater.setStrategy(unsearched == 0 ? Deflater.DEFAULT_STRATEGY : Deflater.HUFFMAN_ONLY);
     List<ByteBuffer> packed = pieces.stream().map(ByteBuffer::flip).toList();
     pieces.clear();
     return packed;
+  }
+
+  private boolean exceeds(int percent) {
+    return 100 * deflater.getBytesWritten() > percent * deflater.getBytesRead();
   }
 
   /** Frees the compressor. */

@@ -183,6 +183,9 @@ final class NativeOptions implements AutoCloseable {
       case VALUES ->
           family(filtered(table()))
               .setOptimizeFiltersForHits(true)
+              // Most values of a list are in files, and a filter spares them the search in memory.
+              .setMemtablePrefixBloomSizeRatio(0.002)
+              .setMemtableWholeKeyFiltering(true)
               .setMinBlobSize(PACKED_BLOB_BYTES_MIN)
               .setBlobCompressionType(CompressionType.NO_COMPRESSION);
       // Written by every put and rarely read, so it is merged half as often as the rest.

@@ -81,16 +81,18 @@ final class RocksDbView implements StorageView {
     }
     List<Optional<byte[]>> values =
         new ArrayList<>(Collections.nCopies(keys.size(), Optional.empty()));
-    // The first key is read alone, as a sample of the disk's speed.
-    values.set(0, get(keyspace, keys.getFirst()));
     VerifiedValues verified = database.verifiedValues();
     List<Integer> again = new ArrayList<>();
     List<Integer> first = new ArrayList<>();
-    for (int i = 1; i < keys.size(); i++) {
+    for (int i = 0; i < keys.size(); i++) {
       (keyspace == Keyspace.VALUES && verified.contains(keys.get(i)) ? again : first).add(i);
     }
     read(keyspace, keys, again, false, values);
-    read(keyspace, keys, first, true, values);
+    if (!first.isEmpty()) {
+      // One key is read alone, as a sample of the disk's speed.
+      values.set(first.getFirst(), get(keyspace, keys.get(first.getFirst())));
+      read(keyspace, keys, first.subList(1, first.size()), true, values);
+    }
     if (keyspace == Keyspace.VALUES) {
       first.forEach(i -> verified.add(keys.get(i)));
     }

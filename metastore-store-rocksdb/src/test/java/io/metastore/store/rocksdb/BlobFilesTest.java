@@ -26,6 +26,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -190,6 +191,16 @@ final class BlobFilesTest {
         keys.forEach(key -> assertArrayEquals(value, view.get(Keyspace.VALUES, key).orElseThrow()));
       }
     }
+  }
+
+  @Test
+  void nearlyAllValuesOfALongListStayVerified() {
+    VerifiedValues verified = new VerifiedValues(() -> 0);
+    Random random = new Random(1);
+    List<byte[]> keys = random.ints(20_000, 0, 100_000).mapToObj(BlobStores::key).toList();
+    keys.forEach(verified::add);
+    long lost = keys.stream().filter(key -> !verified.contains(key)).count();
+    assertTrue(lost < 100, lost + " are lost");
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.ScanDirection;
 import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
+import io.metastore.core.mvcc.ChangedKeys;
 import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.Revision;

@@ -3,6 +3,7 @@ package io.metastore.core.keyindex;
 import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.ScanDirection;
+import io.metastore.core.mvcc.ChangedKeys;
 import io.metastore.core.mvcc.HistoryScan;
 import io.metastore.core.mvcc.KeyRanges;
 import io.metastore.core.mvcc.KeyRecord;

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HistoryScan implements KeyScan {
   /** Number of versions of a key after which a seek costs less than further steps. */
-  private static final int STEPS_MAX = 16;
+  static final int STEPS_MAX = 16;
 
   private final StorageView view;
   private final KeyRange range;
@@ -44,6 +44,7 @@ public final class HistoryScan implements KeyScan {
   private byte[] key = {};
   private @Nullable KeyRecord record;
   private long storedBytes;
+  private long versionsRead;
 
   /** Opens a scan that reads one part of each record. */
   public HistoryScan(
@@ -158,7 +159,13 @@ public final class HistoryScan implements KeyScan {
     pending = nextVersion();
   }
 
+  /** Returns the number of steps that the scan has taken in VERSIONS. */
+  long versionsRead() {
+    return versionsRead;
+  }
+
   private @Nullable VersionKey nextVersion() {
+    versionsRead++;
     return versions.next() ? VersionKey.decode(versions.key()) : null;
   }
 

@@ -1,18 +1,13 @@
 package io.metastore.core.reply;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.ExtensionRegistryLite;
-import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.mvcc.LazyKeyValue;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.ValueLoader;
 import io.metastore.core.mvcc.range.RangeScan;
 import io.metastore.core.reply.LargeReplies.Use;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -20,8 +15,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records of a reply that are read from a held view, in pieces. A piece is some records, encoded as
- * elements of the repeated field that they belong to.
+ * Records of a reply that are read from a held view, in {@linkplain Piece pieces}.
  *
  * <p>The first pass measures the list. It keeps the pieces if the list is short and there is
  * memory, and a second pass reads them again otherwise. The first pass loads no separate value.
@@ -78,7 +72,7 @@ final class DeferredList {
     List<LazyKeyValue> step = new ArrayList<>();
     long size =
         read(
-            STEP_BYTES,
+            bytes == 0 ? 2 * PIECE_BYTES : STEP_BYTES, // so that values are loaded soon
             keeping ? PIECE_BYTES : STEP_BYTES,
             kv -> {
               records++;
@@ -122,9 +116,9 @@ final class DeferredList {
   private void keepPiece(List<LazyKeyValue> entries, long size) {
     PublishedView source = view();
     if (entries.stream().allMatch(LazyKeyValue::isComplete)) {
-      kept.add(encode(source, entries, size));
+      kept.add(load(source, entries, size));
     } else {
-      kept.addUnloaded(() -> encode(source, entries, size));
+      kept.addUnloaded(() -> load(source, entries, size));
     }
   }
 
@@ -134,20 +128,20 @@ final class DeferredList {
   }
 
   /** Returns the next piece of a measured list; empty after the last one. */
-  byte[] next() {
+  Piece next() {
     if (keeping || view == null) {
-      byte[] piece = kept.next();
-      reply.release(piece.length);
+      Piece piece = kept.next();
+      reply.release(piece.bytes());
       closeViewIfLoaded();
       return piece;
     }
-    List<LazyKeyValue> piece = new ArrayList<>();
-    long size = read(PIECE_BYTES, PIECE_BYTES, piece::add);
-    byte[] encoded = encode(view(), piece, size);
+    List<LazyKeyValue> entries = new ArrayList<>();
+    long size = read(PIECE_BYTES, PIECE_BYTES, entries::add);
+    Piece piece = load(view(), entries, size);
     if (scan == null) {
       closeView();
     }
-    return encoded;
+    return piece;
   }
 
   /**
@@ -181,32 +175,8 @@ final class DeferredList {
     return CodedOutputStream.computeUInt32Size(field, entryBytes) + entryBytes;
   }
 
-  private byte[] encode(PublishedView source, List<LazyKeyValue> entries, long size) {
-    List<KeyValue> piece = ValueLoader.load(source, entries);
-    byte[] encoded = new byte[Math.toIntExact(size)];
-    CodedOutputStream out = CodedOutputStream.newInstance(encoded);
-    try {
-      for (KeyValue kv : piece) {
-        out.writeMessage(field, kv);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException("an array of the computed size was too small", e);
-    }
-    return encoded;
-  }
-
-  /** Returns the records of a piece. */
-  static List<KeyValue> decode(byte[] piece) {
-    List<KeyValue> decoded = new ArrayList<>();
-    CodedInputStream in = CodedInputStream.newInstance(piece);
-    try {
-      while (in.readTag() != 0) {
-        decoded.add(in.readMessage(KeyValue.parser(), ExtensionRegistryLite.getEmptyRegistry()));
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot decode a piece that was encoded here", e);
-    }
-    return decoded;
+  private Piece load(PublishedView source, List<LazyKeyValue> entries, long size) {
+    return Piece.of(ValueLoader.load(source, entries), field, Math.toIntExact(size));
   }
 
   long bytes() {

@@ -127,9 +127,9 @@ final class HeldReply implements SlowReaders.Unread, AutoCloseable {
   }
 
   /** Reads the next piece of a list; empty after the last one. */
-  CompletableFuture<byte[]> next(DeferredList list) {
+  CompletableFuture<Piece> next(DeferredList list) {
     withReader(false);
-    CompletableFuture<byte[]> read =
+    CompletableFuture<Piece> read =
         list.needsStore()
             ? onListThread(list::next)
             : ThreadPool.supply(() -> whileOpen(list::next), Runnable::run);

@@ -21,16 +21,16 @@ import org.slf4j.LoggerFactory;
 final class KeptPieces {
   private static final Logger LOG = LoggerFactory.getLogger(KeptPieces.class);
 
-  private final Queue<CompletableFuture<byte[]>> pieces = new ConcurrentLinkedQueue<>();
+  private final Queue<CompletableFuture<Piece>> pieces = new ConcurrentLinkedQueue<>();
   private final Queue<Runnable> loads = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean helping = new AtomicBoolean();
 
-  void add(byte[] piece) {
+  void add(Piece piece) {
     pieces.add(CompletableFuture.completedFuture(piece));
   }
 
   /** Adds a piece that is read from the list's view later. */
-  void addUnloaded(Supplier<byte[]> load) {
+  void addUnloaded(Supplier<Piece> load) {
     pieces.add(ThreadPool.supply(load, loads::add));
   }
 
@@ -65,15 +65,15 @@ final class KeptPieces {
 
   /** Returns true if {@link #next} neither reads nor waits. */
   boolean isNextReady() {
-    CompletableFuture<byte[]> next = pieces.peek();
+    CompletableFuture<Piece> next = pieces.peek();
     return next == null || next.isDone();
   }
 
   /** Removes the next piece; empty after the last one. */
-  byte[] next() {
-    CompletableFuture<byte[]> next = pieces.poll();
+  Piece next() {
+    CompletableFuture<Piece> next = pieces.poll();
     if (next == null) {
-      return new byte[0];
+      return Piece.END;
     }
     for (Runnable load; !next.isDone() && (load = loads.poll()) != null; ) {
       load.run();

@@ -98,10 +98,10 @@ public final class OpenResponse<R extends Message> implements AutoCloseable {
    * @return the records; none after the last one
    */
   public CompletableFuture<List<KeyValue>> next(KeyValue placeholder) {
-    return next(Outlines.list(placeholder, lists)).thenApply(DeferredList::decode);
+    return next(Outlines.list(placeholder, lists)).thenApply(Piece::records);
   }
 
-  private CompletableFuture<byte[]> next(DeferredList list) {
+  private CompletableFuture<Piece> next(DeferredList list) {
     return Objects.requireNonNull(owner, "owner of a list").next(list);
   }
 
@@ -116,8 +116,8 @@ public final class OpenResponse<R extends Message> implements AutoCloseable {
       return;
     }
     DeferredList list = Outlines.list(kv, lists);
-    for (byte[] piece = await(list); piece.length > 0; piece = await(list)) {
-      for (KeyValue next : DeferredList.decode(piece)) {
+    for (Piece piece = await(list); piece.bytes() > 0; piece = await(list)) {
+      for (KeyValue next : piece.records()) {
         consumer.accept(next);
       }
     }
@@ -133,15 +133,15 @@ public final class OpenResponse<R extends Message> implements AutoCloseable {
       switch (part) {
         case Outlines.Encoded(ByteString bytes) -> bytes.writeTo(out);
         case Outlines.Deferred(DeferredList list) -> {
-          for (byte[] piece = await(list); piece.length > 0; piece = await(list)) {
-            out.write(piece);
+          for (Piece piece = await(list); piece.bytes() > 0; piece = await(list)) {
+            piece.writeTo(out);
           }
         }
       }
     }
   }
 
-  private byte[] await(DeferredList list) throws IOException {
+  private Piece await(DeferredList list) throws IOException {
     try {
       return next(list).get();
     } catch (ExecutionException e) {

@@ -3,9 +3,9 @@ package io.metastore.core.mvcc.range;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.ScanDirection;
 import io.metastore.core.keyindex.KeyIndexScan;
-import io.metastore.core.mvcc.HistoryScan;
 import io.metastore.core.mvcc.KeyScan;
 import io.metastore.core.mvcc.ReadState;
+import io.metastore.core.mvcc.RecentScan;
 import io.metastore.core.mvcc.RecordPart;
 import java.util.function.Function;
 
@@ -20,7 +20,7 @@ final class KeyScans {
         keys ->
             revision == state.revisionToRead()
                 ? new CurrentScan(state.view(), keys, direction, part)
-                : new HistoryScan(state.view(), keys, revision, direction, part);
+                : new RecentScan(state, keys, revision, direction, part);
     return part == RecordPart.METADATA
         ? new KeyIndexScan(state, range, revision, direction, KeyIndexScan.BYTES_MIN, plain)
         : plain.apply(range);

@@ -168,6 +168,17 @@ final class RangeCostTest {
     assertEquals("w2500", response.getKvs(1).getValue().toStringUtf8());
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"ASCEND", "DESCEND"})
+  void aListAtARecentRevisionDoesNotPassTheHistoryOfUnchangedKeys(SortOrder order) {
+    drain(5000, n -> Texts.put(key(n % 1000), "w" + n));
+    RangeRequest.Builder request = Texts.range(key(0), key(1000)).setSortOrder(order);
+    RangeResponse before = store.range(request);
+    store.drain(Texts.delete(key(400)), Texts.put(key(500), "x"), Texts.put(key(600) + "a", "x"));
+    request.setRevision(before.getHeader().getRevision());
+    assertEquals(before.getKvsList(), range(1200, request).getKvsList());
+  }
+
   @Test
   void aLimitEndsADescendingOrFilteredScan() {
     RangeResponse last =

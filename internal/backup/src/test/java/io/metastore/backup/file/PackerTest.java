@@ -28,7 +28,9 @@ final class PackerTest {
         packer.write(records, 0, 100);
         packer.write(records, 100, records.length - 100);
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
-        packer.endBlock().forEach(piece -> packed.write(piece.array(), 0, piece.limit()));
+        packer
+            .endBlock()
+            .forEach(piece -> packed.write(piece.array(), piece.arrayOffset(), piece.limit()));
         assertArrayEquals(records, inflated(packed.toByteArray(), records.length));
         sizes.append(packed.size() < records.length ? '<' : '=');
       }

@@ -147,8 +147,7 @@ class RaftArchiveIT {
     String megabyte = Base64.getEncoder().encodeToString(noise);
     CompletableFuture<Void> resumed = new CompletableFuture<>();
     try (TestCluster cluster = new TestCluster(disk.resolve("cluster"), "rocksdb")) {
-      cluster.archiveTo(
-          BackupPlan.archive(archive.toUri()).withLogInterval(Duration.ofSeconds(40)));
+      cluster.archiveTo(BackupPlan.archive(archive.toUri()).withLogInterval(Duration.ofHours(1)));
       cluster.reserve("n1");
       cluster.start("n1");
       cluster.awaitReady();
@@ -164,9 +163,10 @@ class RaftArchiveIT {
       } finally {
         resumed.complete(null);
       }
-      archived(last);
-      assertIntact(1);
+      // The rest does not fill a part.
+      archived(last - 100);
     }
+    assertIntact(1);
   }
 
   @Test

@@ -11,11 +11,17 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.file.FileTrees;
+import io.metastore.api.storage.Keyspace;
+import io.metastore.api.storage.StorageEngine;
+import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.message.MemberAddRequest;
+import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.StartException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +85,46 @@ class SoleMemberIT {
       FileTrees.delete(cluster.data("n1"));
       Files.move(temp.resolve("copy"), cluster.data("n1"));
       assertNotEquals(first, cluster.startForced("n1").consensus().clusterId());
+    }
+  }
+
+  @EveryEngine
+  void aMemberOfAnUnfinishedFoundingDoesNotCountAsAlwaysAlone(String engine) throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, engine, 2)) {
+      put(cluster.node("n1"), "a", "1");
+      stopWithoutTableOfMembers(cluster, engine);
+
+      Node sole = cluster.startForced("n1");
+      get(sole.ready());
+      assertFalse(ProgramGate.of(sole).ignoresItsList());
+      assertEquals(List.of("a"), keys(sole));
+      assertEquals(1, memberCount(sole));
+
+      cluster.stop("n1");
+      Node again = cluster.start("n1");
+      get(again.ready());
+      assertFalse(ProgramGate.of(again).ignoresItsList());
+    }
+  }
+
+  /** Leaves the store of n1 as it is if the cluster ends before its leader writes that table. */
+  private static void stopWithoutTableOfMembers(TestCluster cluster, String engine)
+      throws Exception {
+    cluster.awaitPublished();
+    // This read follows the last change of the table, so the log does not repeat one.
+    assertEquals(List.of("a"), keys(cluster.node("n1")));
+    WriteBatch batch = new WriteBatch();
+    for (String name : List.of("n1", "n2")) {
+      long id = cluster.node(name).consensus().memberId();
+      batch.delete(
+          Keyspace.MEMBER, ByteBuffer.allocate(1 + Long.BYTES).put((byte) 0).putLong(id).array());
+    }
+    List.of("n2", "n1").forEach(cluster::stop);
+    try (StorageEngine store =
+        new EngineOptions(Nodes.provider(engine), Map.of())
+            .open(cluster.data("n1").resolve("store"))) {
+      store.commit(batch);
+      store.flush();
     }
   }
 

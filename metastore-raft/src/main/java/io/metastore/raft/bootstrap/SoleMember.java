@@ -5,6 +5,7 @@ import io.metastore.api.file.DurableFiles;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.apply.LocalProposals;
 import io.metastore.core.apply.StateMachine;
+import io.metastore.core.member.MemberTable;
 import io.metastore.core.member.StoredVersion;
 import io.metastore.core.mvcc.RevisionJump;
 import io.metastore.core.mvcc.StoreState;
@@ -123,7 +124,11 @@ final class SoleMember {
         LogReplay.applyAll(directory, store);
         state = store.state();
       }
-      StoredDescent.leave(engine, directory.identity().clusterId());
+      DataDirectory.Identity old = directory.identity();
+      // Without a removed member, the store would count as one that has always been alone.
+      MemberTable.removeUnlisted(
+          engine, old.founders().keySet().stream().filter(id -> id != old.memberId()).toList());
+      StoredDescent.leave(engine, old.clusterId());
       if (state.isMirror()) {
         return state; // The revisions of a migration are those of its source.
       }

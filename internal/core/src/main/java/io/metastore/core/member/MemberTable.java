@@ -4,7 +4,9 @@ import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.ScanDirection;
+import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageView;
+import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.message.Member;
 import io.metastore.core.mvcc.OverlayView;
 import io.metastore.core.mvcc.StoredMessages;
@@ -87,6 +89,23 @@ public final class MemberTable {
     view.delete(Keyspace.MEMBER, key(MEMBER, id));
     view.put(Keyspace.MEMBER, key(REMOVED, id), NOTHING);
     PeerKeyTable.forget(view, id);
+  }
+
+  /**
+   * Records durably that some founders are removed, in a stopped store whose cluster has ended
+   * before it wrote its table. Does nothing if there is a table, because then only commands change
+   * it.
+   */
+  public static void removeUnlisted(StorageEngine engine, List<Long> founders) {
+    try (StorageView view = engine.view()) {
+      if (!list(view).isEmpty()) {
+        return;
+      }
+    }
+    WriteBatch batch = new WriteBatch();
+    founders.forEach(id -> batch.put(Keyspace.MEMBER, key(REMOVED, id), NOTHING));
+    engine.commit(batch);
+    engine.flush();
   }
 
   private static byte[] key(byte kind, long id) {

@@ -78,6 +78,7 @@ class SoleMemberIT {
   @Test
   void twoCopiesOfADirectoryBecomeTwoClusters() throws Exception {
     try (TestCluster cluster = TestCluster.start(temp.resolve("cluster"), "memory", 1)) {
+      put(cluster.node("n1"), "a", "1");
       cluster.stop("n1");
       DataCopies.copy(cluster.data("n1"), temp.resolve("copy"));
       long first = cluster.startForced("n1").consensus().clusterId();
@@ -133,6 +134,24 @@ class SoleMemberIT {
       return Nodes.members(node).size();
     } catch (Exception e) {
       throw new IllegalStateException(e);
+    }
+  }
+
+  @EveryEngine
+  void aMemberWithoutDataIsRefusedAndStaysInItsCluster(String engine) throws Exception {
+    try (TestCluster cluster = new TestCluster(temp, engine)) {
+      cluster.reserve("n1");
+      cluster.reserve("n2");
+      long clusterId = cluster.start("n1").consensus().clusterId();
+      cluster.stop("n1");
+
+      StartException refusal = assertThrows(StartException.class, () -> cluster.startForced("n1"));
+      assertTrue(String.valueOf(refusal.getMessage()).contains("has no data"), refusal::toString);
+
+      Node again = cluster.start("n1");
+      get(cluster.start("n2").ready());
+      put(again, "a", "1");
+      assertEquals(clusterId, again.consensus().clusterId());
     }
   }
 

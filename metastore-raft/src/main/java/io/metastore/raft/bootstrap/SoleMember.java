@@ -117,10 +117,12 @@ final class SoleMember {
       throws StartException, IOException {
     try (StorageEngine engine =
         NodeStorage.open(options.engine(), directory, options.tuning().memoryBytes())) {
-      ClosedFolders.close(Files.write(directory.path().resolve(MemberFiles.FORCING), new byte[0]));
-      DurableFiles.syncDirectory(directory.path());
       StoreState state;
       try (StateMachine store = StateMachine.open(engine, LocalProposals.NONE)) {
+        requireData(directory, store.state());
+        ClosedFolders.close(
+            Files.write(directory.path().resolve(MemberFiles.FORCING), new byte[0]));
+        DurableFiles.syncDirectory(directory.path());
         LogReplay.applyAll(directory, store);
         state = store.state();
       }
@@ -135,6 +137,20 @@ final class SoleMember {
       // An older version would cost the history, of which this may be the last copy.
       NewRevision.warnIfRaised(StoredVersion.raise(engine, ClusterVersion.V8));
       return NewRevision.of(MemberRestore.JUMP).jumpNow(engine);
+    }
+  }
+
+  private static void requireData(DataDirectory directory, StoreState state)
+      throws StartException, IOException {
+    if (state.appliedIndex() == 0 && !LogReplay.hasCommandsAfter(directory, 0)) {
+      throw new StartException(
+          SETTING,
+          "true",
+          "the member in "
+              + directory.path()
+              + " has no data of its cluster: use the option on a member that has data. To start"
+              + " an empty cluster instead, move the directory away and leave out"
+              + " --force-new-cluster");
     }
   }
 }

@@ -49,7 +49,8 @@ final class StartAdviceIT {
   @Test
   void aForgottenForceNeverSplitsAClusterOfThree() throws Exception {
     try (ServerProcesses members = ServerProcesses.plan(folder, List.of("n1"))) {
-      members.launch("n1", AUTO).awaitServing();
+      members.launch("n1", AUTO);
+      members.awaitReady("n1");
       members.stop("n1");
       members.launch("n1", AUTO, FORCE).awaitServing();
       for (int size = 2; size <= 3; size++) {
@@ -79,7 +80,8 @@ final class StartAdviceIT {
   @Test
   void aForgottenForceFoundsNoClusterBesideAPartnerThatWasForced() throws Exception {
     try (ServerProcesses members = ServerProcesses.plan(folder, List.of("n1"))) {
-      members.launch("n1", AUTO).awaitServing();
+      members.launch("n1", AUTO);
+      members.awaitReady("n1");
       members.stop("n1");
       members.launch("n1", AUTO, FORCE).awaitServing();
       members.list(List.of("n1", "n2"));

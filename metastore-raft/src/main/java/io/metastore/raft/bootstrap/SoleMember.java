@@ -149,8 +149,9 @@ final class SoleMember {
           "the member in "
               + directory.path()
               + " has no data of its cluster: use the option on a member that has data. To start"
-              + " an empty cluster instead, move the directory away and leave out"
-              + " --force-new-cluster");
+              + " an empty cluster instead, move the directory away, and that of --wal-dir too."
+              + " Then start without --force-new-cluster, with --initial-cluster-state=new and"
+              + " with only this member in --initial-cluster");
     }
   }
 }

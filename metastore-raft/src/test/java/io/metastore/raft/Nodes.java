@@ -297,9 +297,20 @@ public final class Nodes {
     return future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
-  /** Returns false while a node has lost its data, and may lack entries that it has confirmed. */
+  /**
+   * Returns false while a node has lost its data, and may lack entries that it has confirmed. Also
+   * returns false once a stopping node has closed its log.
+   */
   public static boolean isIntact(Node node) {
-    return ((RaftNode) node).replication.ratis().isIntact();
+    RaftNode member = (RaftNode) node;
+    try {
+      return member.replication.ratis().isIntact();
+    } catch (IllegalStateException e) {
+      if (member.lifecycle.isClosing()) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   /** Returns true if a node has learned from its store that a member is a replica. */

@@ -129,6 +129,64 @@ final class ListPathTest {
     assertEquals(KEYS - KEYS / 6, rig.engine.gets(Keyspace.VALUES));
   }
 
+  @Test
+  void pageAfterOneWithLargeValuesReadsItsRecordsOnce() throws IOException {
+    limit(64 * MIB, 1, 64 * MIB);
+    fill();
+    RangeRequest.Builder page = ALL.toBuilder().setKey(bytes(key(10))).setLimit(24);
+    var unused = encoding(done(store.openRange(page.build(), TIMEOUT, ReplyReader.LOCAL)));
+    page.setKey(bytes(key(33) + "\0"));
+
+    int before = rig.engine.steps();
+    ByteString second = encoding(done(store.openRange(page.build(), TIMEOUT, ReplyReader.LOCAL)));
+
+    // One step beyond the limit shows that there are more keys.
+    assertEquals(25, rig.engine.steps() - before);
+    assertEquals(24, RangeResponse.parseFrom(second).getKvsCount());
+    for (RangeRequest.Builder small :
+        List.of(
+            page.clone().setLimit(2),
+            page.clone().setKeysOnly(true),
+            page.clone().setCountOnly(true),
+            page.clone().setMinModRevision(KEYS))) {
+      try (var open = done(store.openRange(small.build(), TIMEOUT, ReplyReader.LOCAL))) {
+        assertTrue(open.isWhole(), small::toString);
+      }
+    }
+  }
+
+  /** The previous page misleads, because runs of large and of small values take turns. */
+  @ParameterizedTest
+  @EnumSource(names = {"ASCEND", "DESCEND"})
+  void pagesHaveEachRecordOnceWhateverThePreviousPageHad(SortOrder order) throws IOException {
+    limit(64 * MIB, 2, 64 * MIB);
+    var unused = rig.consensus.propose(Texts.finalizeUpgrade(), TIMEOUT);
+    for (int i = 0; i < KEYS; i++) {
+      put(key(i), i / 7 % 2 == 0 ? 4 * VALUE_BYTES : i % 3);
+    }
+    RangeRequest.Builder page = ALL.toBuilder().setSortOrder(order);
+    List<KeyValue> expected = done(store.range(page.build(), TIMEOUT)).getKvsList();
+    page.setLimit(7).setRevision(rig.published.state().revision());
+
+    List<KeyValue> listed = new ArrayList<>();
+    while (listed.size() < KEYS) {
+      RangeResponse next =
+          RangeResponse.parseFrom(
+              encoding(done(store.openRange(page.build(), TIMEOUT, ReplyReader.LOCAL))));
+      assertEquals(KEYS - listed.size(), next.getCount());
+      listed.addAll(next.getKvsList());
+      assertEquals(listed.size() < KEYS, next.getMore());
+      ByteString last = listed.getLast().getKey();
+      if (order == SortOrder.ASCEND) {
+        page.setKey(last.concat(bytes("\0")));
+      } else {
+        page.setRangeEnd(last);
+      }
+      put(key(KEYS / 2), 1);
+    }
+    assertTrue(expected.equals(listed), "the pages differ from the whole list");
+  }
+
   private <T> CompletableFuture<T> passBarriers(CompletableFuture<T> future) {
     while (!rig.consensus.barriers.isEmpty()) {
       rig.consensus.barriers.remove().complete(null);

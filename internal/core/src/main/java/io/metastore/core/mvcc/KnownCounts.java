@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -28,16 +27,22 @@ public final class KnownCounts {
 
   private record Counted(KeyRange range, long revision) {}
 
+  /**
+   * Count of a range.
+   *
+   * @param separateBytesPerKey guess at the mean size of the values that are stored apart
+   */
+  public record Count(long keys, long separateBytesPerKey) {}
+
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock.
-  private final Map<Counted, Long> counts = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<Counted, Count> counts = new LinkedHashMap<>(16, 0.75f, true);
 
   /** Returns the number of keys in a range at a revision; empty if it is not in the cache. */
-  public OptionalLong find(KeyRange range, long revision) {
+  public Optional<Count> find(KeyRange range, long revision) {
     lock.lock();
     try {
-      Long count = counts.get(new Counted(range, revision));
-      return count == null ? OptionalLong.empty() : OptionalLong.of(count);
+      return Optional.ofNullable(counts.get(new Counted(range, revision)));
     } finally {
       lock.unlock();
     }
@@ -51,8 +56,8 @@ public final class KnownCounts {
     lock.lock();
     try {
       Wider smallest = null;
-      for (Map.Entry<Counted, Long> known : counts.entrySet()) {
-        long keys = known.getValue();
+      for (Map.Entry<Counted, Count> known : counts.entrySet()) {
+        long keys = known.getValue().keys();
         if (known.getKey().revision() == revision && (smallest == null || keys < smallest.keys())) {
           Optional<KeyRange> excess = excess(known.getKey().range(), range);
           smallest = excess.isPresent() ? new Wider(keys, excess.get()) : smallest;
@@ -76,7 +81,7 @@ public final class KnownCounts {
   }
 
   /** Adds the number of keys in a range at a revision, unless the range has very long bounds. */
-  public void add(KeyRange range, long revision, long count) {
+  public void add(KeyRange range, long revision, Count count) {
     if (range.from().length + range.to().map(to -> to.length).orElse(0) > BOUNDS_BYTES_MAX) {
       return;
     }

@@ -119,6 +119,10 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
     LazyKeyValue next;
     long sortBytesMax = replies.limits().sortBytesMax() / LargeReplies.SORT_FACTOR;
     try (RangeScan scan = RangeScan.open(state, request, sortBytesMax)) {
+      // Its list would read the first records again.
+      if (scan.expectedSeparateBytes() > INLINE_BYTES_MAX) {
+        return request;
+      }
       for (next = scan.next(); next != null && take(next); next = scan.next()) {
         taken.add(next);
       }

@@ -5,9 +5,11 @@ import io.metastore.api.storage.ScanDirection;
 import io.metastore.core.mvcc.KeyRanges;
 import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.KeyScan;
+import io.metastore.core.mvcc.KnownCounts.Count;
 import io.metastore.core.mvcc.LazyKeyValue;
 import io.metastore.core.mvcc.ReadState;
-import java.util.OptionalLong;
+import io.metastore.core.mvcc.RecordPart;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,7 @@ final class KeyOrderScan implements RangeScan {
   private long left;
   // Number of keys that the scan has passed, with those that a filter left out.
   private long passed;
+  private long separateBytes;
   private byte[] lastKey = {};
   private long count;
   private boolean more;
@@ -49,6 +52,7 @@ final class KeyOrderScan implements RangeScan {
     if (record != null && left > 0) {
       left--;
       lastKey = keys.key();
+      separateBytes += record.isHeader() ? record.valueLength() : 0;
       return query.toReply(lastKey, record);
     }
     more = record != null;
@@ -78,7 +82,7 @@ final class KeyOrderScan implements RangeScan {
   }
 
   private long countWithRestAfter(byte[] key) {
-    OptionalLong known = RangeCounter.known(query.state(), query.range(), query.revision());
+    Optional<Long> known = RangeCounter.known(query.state(), query.range(), query.revision());
     KeyRange rest = KeyRanges.beyond(query.range(), key, direction);
     return known.orElseGet(
         () -> passed + RangeCounter.count(query.state(), rest, query.revision()));
@@ -90,11 +94,27 @@ final class KeyOrderScan implements RangeScan {
       return;
     }
     KeyRange range = query.range();
-    state.knownCounts().add(KeyRanges.beyond(range, lastKey, direction), query.revision(), rest);
+    long bytesPerKey = separateBytes / passed;
+    KeyRange next = KeyRanges.beyond(range, lastKey, direction);
+    state.knownCounts().add(next, query.revision(), new Count(rest, bytesPerKey));
     if (direction == ScanDirection.FORWARD) {
       // Some clients begin the next page with the last key, and drop it.
-      state.knownCounts().add(new KeyRange(lastKey, range.to()), query.revision(), rest + 1);
+      KeyRange fromLast = new KeyRange(lastKey, range.to());
+      state.knownCounts().add(fromLast, query.revision(), new Count(rest + 1, bytesPerKey));
     }
+  }
+
+  @Override
+  public long expectedSeparateBytes() {
+    if (query.part() != RecordPart.WHOLE || query.filters()) {
+      return 0;
+    }
+    return query
+        .state()
+        .knownCounts()
+        .find(query.range(), query.revision())
+        .map(known -> Math.min(known.keys(), query.limit()) * known.separateBytesPerKey())
+        .orElse(0L);
   }
 
   @Override

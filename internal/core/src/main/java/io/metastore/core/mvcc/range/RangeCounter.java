@@ -12,7 +12,6 @@ import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.RecordPart;
 import io.metastore.core.mvcc.Revision;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * Counter of the keys in a range at a revision, which reads only the ends of the range.
@@ -54,13 +53,13 @@ public final class RangeCounter {
   }
 
   /** Returns the count if it costs no read. */
-  static OptionalLong known(ReadState state, KeyRange range, long revision) {
+  static Optional<Long> known(ReadState state, KeyRange range, long revision) {
     if (range.isEmpty()) {
-      return OptionalLong.of(0);
+      return Optional.of(0L);
     }
     return revision == state.revisionToRead() && KeyRanges.isEverything(range)
-        ? OptionalLong.of(state.keys())
-        : state.knownCounts().find(range, revision);
+        ? Optional.of(state.keys())
+        : state.knownCounts().find(range, revision).map(KnownCounts.Count::keys);
   }
 
   private static Optional<Long> byIndex(

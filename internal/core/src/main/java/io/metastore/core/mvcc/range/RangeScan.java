@@ -43,6 +43,14 @@ public sealed interface RangeScan extends AutoCloseable
   /** Returns true if the limit left records out. Valid after {@link #next} has returned null. */
   boolean more();
 
+  /**
+   * Guesses the size of the reply's separate values from the previous page of its list, without a
+   * read. Returns 0 if no such page is known.
+   */
+  default long expectedSeparateBytes() {
+    return 0;
+  }
+
   /** Closes the cursors. The next call of {@link #next} opens new ones. */
   default void pause() {}
 

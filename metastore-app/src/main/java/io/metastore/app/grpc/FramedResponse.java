@@ -5,29 +5,31 @@ import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.metastore.app.http.Backpressure;
+import io.metastore.app.port.WriteQueueFlush;
 import io.metastore.core.reply.OpenResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Large response as grpc-java's framer takes it: a stream of known length that writes itself. It
- * waits for the client between its writes, so the framer holds two of its buffers of 1 MiB at most.
- * That needs a call without compression, and this server compresses no response.
+ * Large response as grpc-java's framer takes it: a stream of known length that writes itself,
+ * {@linkplain PacedFramer as fast as the client reads}. That needs a call without compression, and
+ * this server compresses no response.
  *
  * <p>Belongs to the thread that sends it.
  */
 final class FramedResponse extends InputStream implements Drainable, KnownLength {
-  private static final int WRITE_BYTES_MAX = 256 << 10;
-
   private final OpenResponse<?> response;
   private final Backpressure client;
+  private final Runnable flush;
   private @Nullable IOException failure;
 
-  private FramedResponse(OpenResponse<?> response, Backpressure client) {
+  private FramedResponse(OpenResponse<?> response, Backpressure client, Runnable flush) {
     this.response = response;
     this.client = client;
+    this.flush = flush;
   }
 
   /** Returns a method whose calls can send large responses too. */
@@ -53,7 +55,9 @@ final class FramedResponse extends InputStream implements Drainable, KnownLength
   @SuppressWarnings("unchecked") // see writing
   static ResponseWriter writer(ServerCall<?, ?> call) {
     return (response, client) -> {
-      FramedResponse framed = new FramedResponse(response, client);
+      Runnable flush =
+          Objects.requireNonNullElse(call.getAttributes().get(WriteQueueFlush.KEY), () -> {});
+      FramedResponse framed = new FramedResponse(response, client, flush);
       ((ServerCall<?, Object>) call).sendMessage(framed);
       if (framed.failure != null) {
         throw framed.failure;
@@ -69,7 +73,7 @@ final class FramedResponse extends InputStream implements Drainable, KnownLength
   @Override
   public int drainTo(OutputStream framer) {
     try {
-      response.writeTo(paced(framer));
+      response.writeTo(new PacedFramer(framer, client, flush));
     } catch (IOException e) {
       // Not thrown: gRPC would log a stack trace. The status tells the client of the missing rest.
       failure = e;
@@ -77,23 +81,6 @@ final class FramedResponse extends InputStream implements Drainable, KnownLength
       failure = new IOException(e);
     }
     return response.size();
-  }
-
-  private OutputStream paced(OutputStream framer) {
-    return new OutputStream() {
-      @Override
-      public void write(int one) throws IOException {
-        write(new byte[] {(byte) one}, 0, 1);
-      }
-
-      @Override
-      public void write(byte[] from, int offset, int length) throws IOException {
-        for (int done = 0; done < length; done += WRITE_BYTES_MAX) {
-          client.await();
-          framer.write(from, offset + done, Math.min(WRITE_BYTES_MAX, length - done));
-        }
-      }
-    };
   }
 
   @Override

@@ -155,6 +155,27 @@ final class ListPathTest {
     }
   }
 
+  @Test
+  void smallPageAfterALargeOneWaitsForNoPlace() throws IOException {
+    limit(64 * MIB, 1, 64 * MIB);
+    fill();
+    IntStream.range(0, KEYS).forEach(i -> put("small" + i, 1));
+    RangeRequest.Builder page = ALL.toBuilder().setKey(bytes(key(KEYS / 2))).setLimit(KEYS / 2);
+    var unused = encoding(done(store.openRange(page.build(), TIMEOUT, ReplyReader.LOCAL)));
+    page.setKey(bytes(key(KEYS - 1) + "\0"));
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    txn.addSuccessBuilder().setRequestPut(StoreRig.put("a", "v"));
+    txn.addSuccessBuilder().setRequestRange(page.setRevision(rig.published.state().revision()));
+
+    try (var hasThePlace = done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL));
+        var read = done(store.openRange(page.build(), TIMEOUT, ReplyReader.LOCAL));
+        var write = done(store.openTxn(txn.build(), TIMEOUT, ReplyReader.LOCAL))) {
+      assertFalse(hasThePlace.isWhole());
+      assertEquals(KEYS / 2, read.outline().getKvsCount());
+      assertTrue(write.isWhole());
+    }
+  }
+
   /** The previous page misleads, because runs of large and of small values take turns. */
   @ParameterizedTest
   @EnumSource(names = {"ASCEND", "DESCEND"})

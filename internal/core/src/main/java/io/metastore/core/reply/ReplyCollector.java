@@ -119,8 +119,8 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
     LazyKeyValue next;
     long sortBytesMax = replies.limits().sortBytesMax() / LargeReplies.SORT_FACTOR;
     try (RangeScan scan = RangeScan.open(state, request, sortBytesMax)) {
-      // Its list would read the first records again.
-      if (scan.expectedSeparateBytes() > INLINE_BYTES_MAX) {
+      // Its list would read the first records again. But a guess must not make a reply wait.
+      if (scan.expectedSeparateBytes() > INLINE_BYTES_MAX && held.takeFreePlace(placeBytes())) {
         return request;
       }
       for (next = scan.next(); next != null && take(next); next = scan.next()) {

@@ -155,9 +155,10 @@ final class ListPathTest {
     }
   }
 
-  @Test
-  void smallPageAfterALargeOneWaitsForNoPlace() throws IOException {
-    limit(64 * MIB, 1, 64 * MIB);
+  @ParameterizedTest
+  @ValueSource(ints = {1, 8})
+  void smallPageAfterALargeOneIsNotStreamedBesideAnotherReply(int places) throws IOException {
+    limit(64 * MIB, places, 64 * MIB);
     fill();
     IntStream.range(0, KEYS).forEach(i -> put("small" + i, 1));
     RangeRequest.Builder page = ALL.toBuilder().setKey(bytes(key(KEYS / 2))).setLimit(KEYS / 2);
@@ -167,10 +168,10 @@ final class ListPathTest {
     txn.addSuccessBuilder().setRequestPut(StoreRig.put("a", "v"));
     txn.addSuccessBuilder().setRequestRange(page.setRevision(rig.published.state().revision()));
 
-    try (var hasThePlace = done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL));
+    try (var large = done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL));
         var read = done(store.openRange(page.build(), TIMEOUT, ReplyReader.LOCAL));
         var write = done(store.openTxn(txn.build(), TIMEOUT, ReplyReader.LOCAL))) {
-      assertFalse(hasThePlace.isWhole());
+      assertFalse(large.isWhole());
       assertEquals(KEYS / 2, read.outline().getKvsCount());
       assertTrue(write.isWhole());
     }

@@ -53,6 +53,11 @@ public final class SlowDisk extends ForwardingEngine {
     scans.close();
   }
 
+  /** Waits for the gets that have started, and refuses further ones. */
+  void awaitGets() {
+    gets.close();
+  }
+
   /** Empties the cache and makes reads slow. Each miss of a disk reader runs an action. */
   public void slowDown(Runnable atMiss) {
     cached.clear();

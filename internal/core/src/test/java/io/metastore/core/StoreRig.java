@@ -275,6 +275,8 @@ final class StoreRig implements AutoCloseable {
   @Override
   public void close() {
     machine.close();
+    // The thread that loads a list's values ahead holds a view of its own.
+    disk.awaitGets();
     assertEquals(0, engine.openViews());
     engine.close();
   }

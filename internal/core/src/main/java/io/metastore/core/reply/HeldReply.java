@@ -93,17 +93,7 @@ final class HeldReply implements SlowReaders.Unread, AutoCloseable {
     }
   }
 
-  /** Takes a place if one is free now. Called under the lock. */
-  boolean takeFreePlace(long bytes) {
-    boolean taken = requestPlace(bytes).isDone();
-    if (!taken) {
-      leavePlace();
-      replies.remove(this);
-    }
-    return taken;
-  }
-
-  /** Waits for a place without a thread. Gives up one that the reply has, if that is too small. */
+  /** Gives up the place that the reply has, and waits for another one without a thread. */
   CompletableFuture<Void> awaitPlace(long bytes) {
     long began = System.nanoTime();
     return whileOpen(() -> requestPlace(bytes))
@@ -112,9 +102,6 @@ final class HeldReply implements SlowReaders.Unread, AutoCloseable {
   }
 
   private CompletableFuture<Void> requestPlace(long bytes) {
-    if (place != null && place.heldBytes() >= bytes) {
-      return place.granted();
-    }
     replies.add(this);
     leavePlace();
     Places.Place wanted = replies.places().request(flow(), bytes);

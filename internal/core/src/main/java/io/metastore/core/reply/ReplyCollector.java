@@ -119,8 +119,9 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
     LazyKeyValue next;
     long sortBytesMax = replies.limits().sortBytesMax() / LargeReplies.SORT_FACTOR;
     try (RangeScan scan = RangeScan.open(state, request, sortBytesMax)) {
-      // Its list would read the first records again. But a guess must not make a reply wait.
-      if (scan.expectedSeparateBytes() > INLINE_BYTES_MAX && held.takeFreePlace(placeBytes())) {
+      // Its list would read the first records again. But the guess may be wrong, and a small reply
+      // must not queue behind large ones.
+      if (replies.places().isEmpty() && scan.expectedSeparateBytes() > INLINE_BYTES_MAX) {
         return request;
       }
       for (next = scan.next(); next != null && take(next); next = scan.next()) {

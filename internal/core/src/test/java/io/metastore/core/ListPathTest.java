@@ -184,7 +184,7 @@ final class ListPathTest {
     limit(64 * MIB, 2, 64 * MIB);
     var unused = rig.consensus.propose(Texts.finalizeUpgrade(), TIMEOUT);
     for (int i = 0; i < KEYS; i++) {
-      put(key(i), i / 7 % 2 == 0 ? 4 * VALUE_BYTES : i % 3);
+      put(key(i), i / 7 % 2 == 0 ? 8 * VALUE_BYTES : i % 3);
     }
     RangeRequest.Builder page = ALL.toBuilder().setSortOrder(order);
     List<KeyValue> expected = done(store.range(page.build(), TIMEOUT)).getKvsList();
@@ -204,7 +204,7 @@ final class ListPathTest {
       } else {
         page.setRangeEnd(last);
       }
-      put(key(KEYS / 2), 1);
+      put(key(22), 1);
     }
     assertTrue(expected.equals(listed), "the pages differ from the whole list");
   }

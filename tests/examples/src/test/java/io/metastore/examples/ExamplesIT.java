@@ -61,7 +61,12 @@ final class ExamplesIT {
    * and errors. Only true warnings of a slow machine are left out.
    */
   private static List<String> wholeOutput(String command) throws Exception {
-    return Program.run(jobs.folder(), "sh", "-c", "unset JDK_JAVA_OPTIONS; " + command).stream()
+    return withoutSlowness(
+        Program.run(jobs.folder(), "sh", "-c", "unset JDK_JAVA_OPTIONS; " + command));
+  }
+
+  private static List<String> withoutSlowness(List<String> output) {
+    return output.stream()
         .filter(line -> !line.matches(".* WARN io.metastore.* (slow|stall).*"))
         .toList();
   }
@@ -133,7 +138,9 @@ final class ExamplesIT {
         "PATH=$0 && unset JDK_JAVA_OPTIONS && javac -p target/lib -d target/classes *.java && "
             + new Guide("docs/reference/java.md").command("example/example.Hello");
     Files.copy(jobs.folder().resolve("jvm.options"), folder.resolve("jvm.options"));
-    assertEquals(List.of("hello"), Program.run(folder, "sh", "-c", script, tools.toString()));
+    assertEquals(
+        List.of("hello"),
+        withoutSlowness(Program.run(folder, "sh", "-c", script, tools.toString())));
   }
 
   @Test

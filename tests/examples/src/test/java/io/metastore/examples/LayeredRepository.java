@@ -65,7 +65,8 @@ final class LayeredRepository {
       for (Path jar : files.filter(file -> file.toString().endsWith(JAR)).toList()) {
         String name = jar.getFileName().toString().replace(JAR, "");
         Files.copy(target.resolveSibling("pom.xml"), file(artifacts, name, ".pom"));
-        Files.createSymbolicLink(file(artifacts, name, ".jar"), jar.toRealPath());
+        // Maven ignores a jar that is a symbolic link to another folder.
+        Files.copy(jar, file(artifacts, name, ".jar"));
       }
     }
   }

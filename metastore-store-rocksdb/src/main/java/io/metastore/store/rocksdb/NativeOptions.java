@@ -21,6 +21,7 @@ import org.rocksdb.DataBlockIndexType;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.HistogramType;
 import org.rocksdb.HyperClockCache;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
@@ -48,6 +49,9 @@ final class NativeOptions implements AutoCloseable {
   static final int PACKED_BLOB_BYTES_MIN = 512;
 
   private static final long MIB = 1L << 20;
+
+  /** Smaller partitions would need a larger top level, which stays in memory for each open file. */
+  private static final long INDEX_PARTITION_BYTES = 128 << 10;
 
   // Files are written in small and frequent steps. A sync of the Raft log waits for all that the
   // disk has got before it.
@@ -229,6 +233,11 @@ final class NativeOptions implements AutoCloseable {
         // Entries of an index share their prefixes. Otherwise the indexes of a store of ten times
         // the memory limit would not fit in the cache, and gets would read them again and again.
         .setIndexBlockRestartInterval(16)
+        // With long keys, the index of one file may not fit in the cache. Each reading thread then
+        // loads a copy of its own. With two levels, it loads only one partition of the index.
+        .setIndexType(IndexType.kTwoLevelIndexSearch)
+        .setMetadataBlockSize(INDEX_PARTITION_BYTES)
+        .setPinTopLevelIndexAndFilter(true)
         // Indexes and filters count against the memory setting, but are evicted last.
         .setCacheIndexAndFilterBlocks(true)
         .setCacheIndexAndFilterBlocksWithHighPriority(true)

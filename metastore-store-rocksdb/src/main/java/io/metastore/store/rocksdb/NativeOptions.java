@@ -50,8 +50,8 @@ final class NativeOptions implements AutoCloseable {
 
   private static final long MIB = 1L << 20;
 
-  /** Smaller partitions would need a larger top level, which stays in memory for each open file. */
-  private static final long INDEX_PARTITION_BYTES = 128 << 10;
+  /** Each partition adds two copies of a key to the index, so it must hold several long keys. */
+  private static final long INDEX_PARTITION_BYTES = MIB;
 
   // Files are written in small and frequent steps. A sync of the Raft log waits for all that the
   // disk has got before it.
@@ -237,7 +237,8 @@ final class NativeOptions implements AutoCloseable {
         // loads a copy of its own. With two levels, it loads only one partition of the index.
         .setIndexType(IndexType.kTwoLevelIndexSearch)
         .setMetadataBlockSize(INDEX_PARTITION_BYTES)
-        .setPinTopLevelIndexAndFilter(true)
+        // A pinned top level is read when the store opens, so damage in it would stop the start.
+        .setPinTopLevelIndexAndFilter(false)
         // Indexes and filters count against the memory setting, but are evicted last.
         .setCacheIndexAndFilterBlocks(true)
         .setCacheIndexAndFilterBlocksWithHighPriority(true)

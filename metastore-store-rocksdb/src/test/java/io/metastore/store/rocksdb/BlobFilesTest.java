@@ -20,6 +20,7 @@ import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -183,7 +184,9 @@ final class BlobFilesTest {
               .toPath();
       byte[] intact = Files.readAllBytes(table);
       byte[] changed = intact.clone();
-      changed[intact.length * 3 / 4] ^= 1;
+      // The type of a row: 0x11 for a blob, followed by the sequence number 0x0671 in seven bytes.
+      changed[new String(intact, StandardCharsets.ISO_8859_1).indexOf("\021\161\006\0\0\0\0\0")] ^=
+          1;
       try (StorageView view = engine.view()) {
         Files.write(table, changed);
         assertThrows(StorageException.class, () -> view.getAll(Keyspace.VALUES, keys));

@@ -22,11 +22,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests of a file whose index has 4 MiB, because the two versions of each long key are alike. */
 final class LargeIndexTest {
@@ -66,14 +66,16 @@ final class LargeIndexTest {
       assertArrayEquals(VALUE, view.get(keyspace, key(ROWS / 2)).orElseThrow());
 
       long loaded = BlobStores.figure(engine, "block_cache_bytes");
-      assertTrue(loaded < 2 << 20, loaded + " bytes are in the cache");
+      assertTrue(loaded < 3 << 20, loaded + " bytes are in the cache");
     }
   }
 
-  @Test
-  void damageInsideTheIndexHidesNoRow() throws IOException {
+  /** The first position is in the top level of the index, and the second is in a partition. */
+  @ParameterizedTest
+  @ValueSource(ints = {8000, 2 << 20})
+  void aStoreWithADamagedIndexOpensAndHidesNoRow(int bytesBeforeEnd) throws IOException {
     writeMergedFile(Keyspace.VERSIONS);
-    damageIndex();
+    damageFile(bytesBeforeEnd);
     List<byte[]> keys = IntStream.range(0, ROWS).mapToObj(LargeIndexTest::key).toList();
     try (StorageEngine engine = open();
         StorageView view = engine.view()) {
@@ -86,13 +88,12 @@ final class LargeIndexTest {
     }
   }
 
-  /** Changes a byte in the middle of the index, which is near the end of the file. */
-  private void damageIndex() throws IOException {
+  private void damageFile(int bytesBeforeEnd) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       Path largest =
           files.max(Comparator.comparingLong(file -> file.toFile().length())).orElseThrow();
       byte[] content = Files.readAllBytes(largest);
-      int at = content.length - (2 << 20);
+      int at = content.length - bytesBeforeEnd;
       content[at] = (byte) ~content[at];
       Files.write(largest, content);
     }

@@ -50,7 +50,7 @@ final class NativeOptions implements AutoCloseable {
 
   private static final long MIB = 1L << 20;
 
-  /** Each partition adds two copies of a key to the index, so it must hold several long keys. */
+  /** Each partition repeats up to two keys, so it must have room for several long keys. */
   private static final long INDEX_PARTITION_BYTES = MIB;
 
   // Files are written in small and frequent steps. A sync of the Raft log waits for all that the
@@ -234,10 +234,10 @@ final class NativeOptions implements AutoCloseable {
         // the memory limit would not fit in the cache, and gets would read them again and again.
         .setIndexBlockRestartInterval(16)
         // With long keys, the index of one file may not fit in the cache. Each reading thread then
-        // loads a copy of its own. With two levels, it loads only one partition of the index.
+        // loads a copy of its own. With two levels, a read of an open file loads one partition.
         .setIndexType(IndexType.kTwoLevelIndexSearch)
         .setMetadataBlockSize(INDEX_PARTITION_BYTES)
-        // A pinned top level is read when the store opens, so damage in it would stop the start.
+        // If it were pinned, damage in the top level of a merged file would stop the start.
         .setPinTopLevelIndexAndFilter(false)
         // Indexes and filters count against the memory setting, but are evicted last.
         .setCacheIndexAndFilterBlocks(true)

@@ -259,6 +259,11 @@ public final class TaskScope implements AutoCloseable {
     due.forEach(future -> future.complete(null));
   }
 
+  /** Returns true if the scope is cancelled. That is so before its tasks are interrupted. */
+  boolean isCancelled() {
+    return cancelled;
+  }
+
   /**
    * Completes a future when the scope is cancelled. Its dependents can end waits that ignore an
    * interrupt, such as those at a socket. They must not block.

@@ -97,6 +97,42 @@ final class ScopeTimerTest {
   }
 
   @Test
+  void anActionThatLeavesAnInterruptDoesNotEndAPlatformTimer() throws Exception {
+    ScopeTimer platform = ScopeTimer.startPlatform(scope, "platform");
+    CompletableFuture<Boolean> nextIsInterrupted = new CompletableFuture<>();
+    Runnable next = () -> nextIsInterrupted.complete(Thread.currentThread().isInterrupted());
+    platform.runAfter(
+        SHORT,
+        new CompletableFuture<>(),
+        () -> {
+          Thread.currentThread().interrupt();
+          platform.runAfter(SHORT, new CompletableFuture<>(), next);
+        });
+    assertFalse(nextIsInterrupted.get());
+    platform.delay(SHORT).get();
+    assertTrue(scope.failure().isEmpty());
+  }
+
+  @Test
+  void aCancellationDuringAnActionEndsAPlatformTimer() {
+    ScopeTimer platform = ScopeTimer.startPlatform(scope, "platform");
+    CompletableFuture<Void> pending = platform.delay(LONG);
+    CompletableFuture<Void> begun = new CompletableFuture<>();
+    CompletableFuture<Void> cancelled = new CompletableFuture<>();
+    platform.runAfter(
+        SHORT,
+        new CompletableFuture<>(),
+        () -> {
+          begun.complete(null);
+          cancelled.join();
+        });
+    begun.join();
+    scope.cancel();
+    cancelled.complete(null);
+    assertThrows(ExecutionException.class, () -> pending.get(30, TimeUnit.SECONDS));
+  }
+
+  @Test
   void aDelayDoesNotEndEarly() throws Exception {
     long start = System.nanoTime();
     timer.delay(SHORT).get();

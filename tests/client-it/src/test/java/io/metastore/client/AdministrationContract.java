@@ -189,6 +189,8 @@ abstract class AdministrationContract extends AccessControlContract {
             .onLeaderChange(
                 change -> {
                   told.add(change);
+                  // Neither an interrupt that a listener leaves nor its failure ends the calls.
+                  Thread.currentThread().interrupt();
                   if (told.size() == 1) {
                     throw new NoClassDefFoundError("a failure of this test's listener");
                   }

@@ -163,9 +163,7 @@ final class LeasedRegistry extends InstanceRegistry {
 
     private void keep() {
       try {
-        // An interrupt that a failure has left behind is no close.
-        boolean unused = Thread.interrupted();
-        boolean open = !closed;
+        boolean open = isOpen();
         while (open && (entry == null || entry.tenure().awaitLost(Long.MAX_VALUE))) {
           open = enterAgain();
         }
@@ -189,7 +187,7 @@ final class LeasedRegistry extends InstanceRegistry {
           }
           return true;
         } catch (MetastoreException e) {
-          if (Backoff.isStopped(e) || Thread.currentThread().isInterrupted()) {
+          if (Backoff.isStopped(e) || !isOpen()) {
             return false;
           }
           if (!reported) {
@@ -204,9 +202,17 @@ final class LeasedRegistry extends InstanceRegistry {
       return false;
     }
 
-    /** The program's callback may have consumed the interrupt of a close. */
+    /**
+     * Returns false after a close, and clears the thread's interrupt. That is no sign of a close:
+     * the program's callback may have consumed an interrupt, or left one behind.
+     */
+    private boolean isOpen() {
+      boolean unused = Thread.interrupted();
+      return !closed;
+    }
+
     private void requireOpen() {
-      if (closed) {
+      if (!isOpen()) {
         throw new RefusedException(ErrorCode.STOPPED, "the registration is closed");
       }
     }

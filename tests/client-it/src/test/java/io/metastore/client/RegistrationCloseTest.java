@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.metastore.api.InstanceRegistry;
 import io.metastore.api.Metastore;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.UnavailableException;
 import io.metastore.testkit.Await;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +47,23 @@ final class RegistrationCloseTest {
           }
         });
     reached.get(1, TimeUnit.MINUTES);
+    me.join().close();
+    awaitNothingLeft();
+  }
+
+  @Test
+  void interruptThatACallbackLeavesIsNoClose() throws Exception {
+    AtomicBoolean failed = new AtomicBoolean();
+    registerAgainWith(
+        () -> {
+          Thread.currentThread().interrupt();
+          if (!failed.getAndSet(true)) {
+            throw new UnavailableException(ErrorCode.OTHER, "a failure of this test's callback");
+          }
+          reached.complete(null);
+        });
+    reached.get(1, TimeUnit.MINUTES);
+    Await.until("the key is back", () -> registry.instances().containsKey("me"));
     me.join().close();
     awaitNothingLeft();
   }

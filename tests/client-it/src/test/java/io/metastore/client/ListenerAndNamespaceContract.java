@@ -98,6 +98,24 @@ abstract class ListenerAndNamespaceContract extends LockAndElectionContract {
   }
 
   @Test
+  void actionOfAWatchMayLeaveAnInterruptOnTheStoresThread() throws Exception {
+    Thread reader = Thread.currentThread();
+    try (Watch watch = store.watch(Keys.prefix(below))) {
+      watch.onActivity(
+          () -> {
+            if (!Thread.currentThread().equals(reader)) {
+              Thread.currentThread().interrupt();
+            }
+          });
+      for (int i = 0; i < 5; i++) {
+        long revision = store.put(below + i, "").revision();
+        assertEquals(revision, watch.poll(LONG).orElseThrow().revision());
+      }
+      assertEquals(0, watch.reconnections());
+    }
+  }
+
+  @Test
   void blockedListenerHoldsBackOnlyItsOwnWatch() throws Exception {
     CompletableFuture<Void> release = new CompletableFuture<>();
     CountDownLatch called = new CountDownLatch(1);

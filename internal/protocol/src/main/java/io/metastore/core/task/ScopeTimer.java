@@ -249,10 +249,7 @@ public final class ScopeTimer implements Executor {
       unfinished = forks ? null : action;
       throw e;
     }
-    // An interrupt that the action has left behind is no cancellation.
-    if (Thread.interrupted() && scope.isCancelled()) {
-      Thread.currentThread().interrupt();
-    }
+    scope.clearStrayInterrupt();
   }
 
   /** Waits until the time of the alarm, and clears the alarm. */

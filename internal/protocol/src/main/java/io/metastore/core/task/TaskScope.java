@@ -259,9 +259,15 @@ public final class TaskScope implements AutoCloseable {
     due.forEach(future -> future.complete(null));
   }
 
-  /** Returns true if the scope is cancelled. That is so before its tasks are interrupted. */
-  boolean isCancelled() {
-    return cancelled;
+  /**
+   * Clears the interrupt of the calling task, unless the scope is cancelled. A task calls this
+   * after a callback, which would otherwise end the task by leaving an interrupt behind.
+   */
+  public void clearStrayInterrupt() {
+    // In this order, because cancel() sets the field before it interrupts.
+    if (Thread.interrupted() && cancelled) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /**

@@ -61,8 +61,7 @@ final class LeaderPoll implements Administration.Listening {
           // Checked exceptions too: listeners in other languages throw them.
           LOG.warn("listener for leadership failed, it gets the next change", e);
         }
-        // An interrupt that the listener has left behind does not end the calls.
-        boolean unused = Thread.interrupted();
+        own.clearStrayInterrupt();
       }
       TaskScope.pause(INTERVAL.toNanos());
     }

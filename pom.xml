@@ -5,7 +5,7 @@
 
   <groupId>io.metastore</groupId>
   <artifactId>metastore</artifactId>
-  <version>0.9.0</version>
+  <version>0.10.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>MetaStore</name>
   <description>A replicated, strongly consistent key-value store for metadata that answers the etcd v3 API.</description>

@@ -18,7 +18,7 @@
       <dependency>
         <groupId>io.metastore</groupId>
         <artifactId>metastore-bom</artifactId>
-        <version>0.9.0</version>
+        <version>0.10.0-SNAPSHOT</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

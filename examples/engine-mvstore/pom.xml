@@ -11,7 +11,7 @@
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <metastore.version>0.9.0</metastore.version>
+    <metastore.version>0.10.0-SNAPSHOT</metastore.version>
   </properties>
 
   <dependencies>

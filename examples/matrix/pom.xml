@@ -26,7 +26,7 @@
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <metastore.version>0.9.0</metastore.version>
+    <metastore.version>0.10.0-SNAPSHOT</metastore.version>
     <boot-3.version>3.5.16</boot-3.version>
     <boot-4.version>4.2.0</boot-4.version>
     <quarkus.version>3.33.2</quarkus.version>

@@ -22,7 +22,7 @@
     <dependency>
       <groupId>io.metastore</groupId>
       <artifactId>metastore-vertx</artifactId>
-      <version>0.9.0</version>
+      <version>0.10.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>

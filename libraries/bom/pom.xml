@@ -6,7 +6,7 @@
   <!-- No parent: a project that imports this pom would also get the parent's versions of Netty, gRPC and the rest. -->
   <groupId>io.metastore</groupId>
   <artifactId>metastore-bom</artifactId>
-  <version>0.9.0</version>
+  <version>0.10.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>MetaStore :: BOM</name>
   <description>The versions of MetaStore's artifacts, and of no others.</description>

@@ -3,7 +3,7 @@
 name: metastore
 
 x-member: &member
-  image: ${METASTORE_IMAGE:-metastore:0.9.0}
+  image: ${METASTORE_IMAGE:-metastore:0.10.0-SNAPSHOT}
   pull_policy: never
   restart: unless-stopped
   read_only: true

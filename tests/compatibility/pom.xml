@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.metastore</groupId>
     <artifactId>metastore</artifactId>
-    <version>0.9.0</version>
+    <version>0.10.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 

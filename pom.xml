@@ -55,7 +55,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.proc>none</maven.compiler.proc>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
@@ -589,8 +589,8 @@
                   <message>MetaStore is built by Maven 3.10 or later. Install it from https://maven.apache.org.</message>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[21,)</version>
-                  <message>MetaStore is built on JDK 21 or later, and this Maven runs on ${java.version}. Use ./mvnw instead of mvn: it looks for a newer JDK on this machine.</message>
+                  <version>[25,)</version>
+                  <message>MetaStore is built on JDK 25 or later, and this Maven runs on ${java.version}. Use ./mvnw instead of mvn: it looks for a newer JDK on this machine.</message>
                 </requireJavaVersion>
               </rules>
             </configuration>

@@ -24,7 +24,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <metastore.version>0.10.0-SNAPSHOT</metastore.version>
     <boot-3.version>3.5.16</boot-3.version>

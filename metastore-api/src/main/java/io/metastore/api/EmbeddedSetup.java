@@ -54,7 +54,7 @@ public final class EmbeddedSetup {
     }
     this.options = options;
     // Checks the address to listen on.
-    var unused = options.cluster();
+    var _ = options.cluster();
   }
 
   /**
@@ -389,7 +389,7 @@ public final class EmbeddedSetup {
     requireComplete();
     // An instance begins with the directory of a single store, which gets a cluster id of its own.
     EmbeddedSetup founder = edit(copy -> copy.cluster = null);
-    var unused =
+    var _ =
         provided(
             provider -> {
               provider.restore(file, founder, revisionBump);

@@ -169,7 +169,7 @@ public sealed interface TlsSource {
     /** Checks that the context is initialized. */
     public Context {
       try {
-        var unused = context.getSocketFactory();
+        var _ = context.getSocketFactory();
       } catch (IllegalStateException e) {
         throw new IllegalArgumentException("the SSLContext is not initialized", e);
       }

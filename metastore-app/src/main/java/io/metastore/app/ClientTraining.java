@@ -15,7 +15,7 @@ final class ClientTraining {
     Main.prepare();
     for (String command : SHORT_COMMANDS) {
       // If one fails on a busy machine, the cache is still of use.
-      var unused = run(command, flags);
+      var _ = run(command, flags);
     }
     // This form needs picocli, so that the cache has the classes of the JDK that picocli uses.
     System.exit(run("get key --json --limit 1", flags));

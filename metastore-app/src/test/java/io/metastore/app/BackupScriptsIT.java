@@ -122,7 +122,7 @@ final class BackupScriptsIT {
     assertTrue(last >= before && last <= after, () -> before + " " + last + " " + after);
     members.getFirst().kill();
     try (TestClient third = TestClient.of(members.getLast())) {
-      var unused = Await.answer("a new leader", () -> third.value("after"));
+      var _ = Await.answer("a new leader", () -> third.value("after"));
     }
     Path ofLostCluster = Files.move(backup, backup.resolveSibling("20000101T000000Z.snapshot"));
     String endpoint = "http://" + members.getLast().endpoint();
@@ -249,7 +249,7 @@ final class BackupScriptsIT {
         assertEquals("value" + number, values.get("key" + number));
       }
       assertEquals(values, Await.answer("keys of the third", () -> third.values("key")));
-      var unused =
+      var _ =
           Await.answer(
               "a put",
               () -> {

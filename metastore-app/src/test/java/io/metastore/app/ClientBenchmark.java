@@ -120,7 +120,7 @@ final class ClientBenchmark {
     Semaphore events = new Semaphore(0);
     for (int i = 0; i < count; i++) {
       Semaphore arrived = handOver ? relayedTo(events) : events;
-      var unused =
+      var _ =
           jetcd
               .getWatchClient()
               .watch(sequence(theirKey), response -> arrived.release(response.getEvents().size()));
@@ -150,7 +150,7 @@ final class ClientBenchmark {
   }
 
   private Bytes putAndAwait(Bytes key, Semaphore events, int count) {
-    var unused = writer.put(sequence(key), sequence(VALUE));
+    var _ = writer.put(sequence(key), sequence(VALUE));
     try {
       if (!events.tryAcquire(count, 10, TimeUnit.SECONDS)) {
         throw new IllegalStateException("an event of " + key + " is missing");
@@ -171,7 +171,7 @@ final class ClientBenchmark {
             () -> {
               do {
                 long begin = System.nanoTime();
-                var unused = call.get();
+                var _ = call.get();
                 nanos.accept(System.nanoTime() - begin);
               } while (System.nanoTime() - end < 0);
             },
@@ -197,7 +197,7 @@ final class ClientBenchmark {
       done.complete(null);
       return;
     }
-    var unused =
+    var _ =
         call.get()
             .whenComplete(
                 (result, failure) -> {

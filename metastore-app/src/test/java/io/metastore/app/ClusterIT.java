@@ -152,7 +152,7 @@ final class ClusterIT {
   @ValueSource(strings = {"memory", "rocksdb"})
   void threeMembersServeThroughTheKillOfTheirLeader(String engine) throws Exception {
     for (String name : members.names()) {
-      var unused = launch(name, "--storage=" + engine);
+      var _ = launch(name, "--storage=" + engine);
     }
     members.awaitServing();
     for (String name : members.names()) {
@@ -188,7 +188,7 @@ final class ClusterIT {
   void theLastMemberContinuesAfterTheScriptOfTheManual() throws Exception {
     members.list(List.of("n1", "n2"));
     for (String name : members.names()) {
-      var unused = launch(name);
+      var _ = launch(name);
     }
     put("n1", "k", "v");
     members.process("n2").kill();

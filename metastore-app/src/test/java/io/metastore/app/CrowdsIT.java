@@ -122,7 +122,7 @@ final class CrowdsIT {
 
   private RangeRequest put(String name) {
     ByteString key = ByteString.copyFromUtf8(name);
-    var unused = kv.put(PutRequest.newBuilder().setKey(key).setValue(VALUE).build());
+    var _ = kv.put(PutRequest.newBuilder().setKey(key).setValue(VALUE).build());
     return RangeRequest.newBuilder().setKey(key).build();
   }
 
@@ -135,7 +135,7 @@ final class CrowdsIT {
   @Test
   void refusedRequestsOfOneConnectionFreeTheirBuffers() throws Exception {
     ByteString key = VALUE.concat(VALUE.substring(0, 500_000));
-    var unused = kv.put(PutRequest.newBuilder().setKey(key).build());
+    var _ = kv.put(PutRequest.newBuilder().setKey(key).build());
     RangeRequest get = RangeRequest.newBuilder().setKey(key).build();
     assertAllGetTheValue(
         client -> {
@@ -246,8 +246,7 @@ final class CrowdsIT {
   @Test
   void aTransactionHasAsManyOperationsAsFitIntoTheMemory() {
     ByteString key = ByteString.copyFromUtf8("k");
-    var unused =
-        kv.put(PutRequest.newBuilder().setKey(key).setValue(VALUE.substring(0, 200)).build());
+    var _ = kv.put(PutRequest.newBuilder().setKey(key).setValue(VALUE.substring(0, 200)).build());
     RequestOp get =
         RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)).build();
     TxnRequest most =
@@ -270,7 +269,7 @@ final class CrowdsIT {
     long id = leases.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(3600).build()).getID();
     for (int i = 0; i < 8; i++) {
       ByteString key = ByteString.copyFromUtf8("long/" + i).concat(VALUE);
-      var unused = kv.put(PutRequest.newBuilder().setKey(key).setLease(id).build());
+      var _ = kv.put(PutRequest.newBuilder().setKey(key).setLease(id).build());
     }
 
     List<String> paths =

@@ -46,7 +46,7 @@ final class JoinTurnIT {
             Metastore.remote("http://127.0.0.1:" + first.clientPort())
                 .withRequestTimeout(Duration.ofMinutes(1))
                 .connect()) {
-      var unused = store.admin().addLearner(List.of(URI.create(freeUrl())));
+      var _ = store.admin().addLearner(List.of(URI.create(freeUrl())));
       String own = freeUrl();
 
       Command late =

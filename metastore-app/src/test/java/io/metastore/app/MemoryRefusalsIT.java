@@ -119,7 +119,7 @@ final class MemoryRefusalsIT {
             .setRangeEnd(ByteString.copyFromUtf8("l"))
             .build();
     long revision = keys.deleteRange(delete).getHeader().getRevision();
-    var unused = keys.compact(CompactionRequest.newBuilder().setRevision(revision).build());
+    var _ = keys.compact(CompactionRequest.newBuilder().setRevision(revision).build());
   }
 
   @Test

@@ -153,7 +153,7 @@ final class MigrationIT {
       if (!lease.getValue().startsWith(MigrationLoad.LONG_TTL + " s")) {
         LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(lease.getKey()).build();
         try {
-          var unused = LeaseGrpc.newBlockingStub(channel).leaseRevoke(revoke);
+          var _ = LeaseGrpc.newBlockingStub(channel).leaseRevoke(revoke);
         } catch (StatusRuntimeException e) {
           assertEquals(Status.Code.NOT_FOUND, e.getStatus().getCode(), "it has ended already");
         }
@@ -212,7 +212,7 @@ final class MigrationIT {
     assertSameHistory(old, copy);
     PutRequest put = PutRequest.newBuilder().setKey(ALL).build();
     assertThrows(StatusRuntimeException.class, () -> KVGrpc.newBlockingStub(old).put(put));
-    var unused = KVGrpc.newBlockingStub(copy).put(put);
+    var _ = KVGrpc.newBlockingStub(copy).put(put);
     revokeShortLeases(copy);
     List<KeyValue> last = keys(copy, 0);
 

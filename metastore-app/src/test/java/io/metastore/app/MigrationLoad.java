@@ -127,7 +127,7 @@ final class MigrationLoad implements AutoCloseable {
   private long lease() {
     LeaseGrpc.LeaseBlockingStub calls = LeaseGrpc.newBlockingStub(channel).withWaitForReady();
     if (leases.size() > 10) {
-      var unused =
+      var _ =
           calls.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(leases.removeFirst()).build());
     }
     if (leases.isEmpty() || random.nextInt(10) == 0) {

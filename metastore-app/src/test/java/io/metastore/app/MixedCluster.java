@@ -164,7 +164,7 @@ final class MixedCluster implements AutoCloseable {
 
   /** Repeats a change until it succeeds, or fails with the error that its repetition gets. */
   private static void once(ErrorCode ifRepeated, Runnable change) {
-    var unused =
+    var _ =
         Await.answer(
             "a change",
             () -> {
@@ -222,8 +222,7 @@ final class MixedCluster implements AutoCloseable {
             StatusResponse status = status(i);
             if (i != member && status.getLeader() == status.getHeader().getMemberId()) {
               try {
-                var unused =
-                    root.callAt(i, to -> MaintenanceGrpc.newBlockingStub(to).moveLeader(move));
+                var _ = root.callAt(i, to -> MaintenanceGrpc.newBlockingStub(to).moveLeader(move));
               } catch (StatusRuntimeException e) {
                 System.out.println("leadership not moved: " + e.getStatus());
               }
@@ -253,7 +252,7 @@ final class MixedCluster implements AutoCloseable {
 
   /** Checks that all members have the same history, and that each refuses anonymous clients. */
   void checkMembers() {
-    int unused = checkMembersAt(revision());
+    var _ = checkMembersAt(revision());
   }
 
   long revision() {

@@ -106,7 +106,7 @@ final class RollingRestartIT {
           BackgroundLoad.pause();
           ByteString key = ByteString.copyFromUtf8(PREFIX + number + "/" + written);
           var put = PutRequest.newBuilder().setKey(key).setValue(key).build();
-          var unused = call(kv -> kv.put(put));
+          var _ = call(kv -> kv.put(put));
           written++;
           var get = RangeRequest.newBuilder().setKey(key).build();
           if (call(kv -> kv.range(get)).getCount() != 1) {

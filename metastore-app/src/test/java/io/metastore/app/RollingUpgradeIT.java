@@ -155,7 +155,7 @@ final class RollingUpgradeIT {
           PutRequest.newBuilder()
               .setKey(ByteString.copyFromUtf8("large/" + key))
               .setValue(ByteString.copyFrom(new byte[10_000]));
-      var unused = cluster.root().call(to -> KVGrpc.newBlockingStub(to).put(put.build()));
+      var _ = cluster.root().call(to -> KVGrpc.newBlockingStub(to).put(put.build()));
     }
 
     private List<File> blobFiles() {

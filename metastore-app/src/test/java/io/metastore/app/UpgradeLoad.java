@@ -221,7 +221,7 @@ final class UpgradeLoad implements AutoCloseable {
   /** Sends the first request of a stream, and returns its first response. */
   private static <Q, R> R ask(BlockingClientCall<Q, R> stream, Q request) {
     try {
-      var unused = stream.write(request, FailoverClient.DEADLINE_SECONDS, TimeUnit.SECONDS);
+      var _ = stream.write(request, FailoverClient.DEADLINE_SECONDS, TimeUnit.SECONDS);
       R response = stream.read(FailoverClient.DEADLINE_SECONDS, TimeUnit.SECONDS);
       if (response == null) {
         throw Status.UNAVAILABLE.withDescription("ended without a response").asRuntimeException();

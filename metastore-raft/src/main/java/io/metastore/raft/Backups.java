@@ -37,7 +37,7 @@ record Backups(List<BackupPlan> plans) {
             "only a cluster with automatic membership restores itself from its archive");
       }
       try {
-        var unused = Location.of(plan.target());
+        var _ = Location.of(plan.target());
       } catch (IllegalArgumentException e) {
         throw new StartException("the target of backups cannot be used: " + e.getMessage(), e);
       }

@@ -170,7 +170,7 @@ public final class ProgramGate {
       if (restarts()) {
         end(restarting());
       } else if (readiness.allows(need)) {
-        var unused =
+        var _ =
             action
                 .apply(left)
                 .thenAccept(result::complete)
@@ -208,8 +208,8 @@ public final class ProgramGate {
 
     private void attemptLater() {
       CompletableFuture<Void> wait = readiness.await(need, timeLeft());
-      var unusedEnd = result.whenComplete((done, failure) -> wait.cancel(false));
-      var unused =
+      var _ = result.whenComplete((done, failure) -> wait.cancel(false));
+      var _ =
           wait.handle((done, failure) -> failure == null)
               .thenAccept(this::attemptAgain)
               .exceptionally(

@@ -136,10 +136,10 @@ final class RaftNode implements Node, TestHooks {
     if (autopilot != null) {
       report.addAutopilot(autopilot);
     }
-    var unusedWake = clients.auth().enabled().thenRun(replication.peerKey()::wake);
+    var _ = clients.auth().enabled().thenRun(replication.peerKey()::wake);
     ignoredList = new IgnoredList(start, views);
     programGate = new ProgramGate(this);
-    var unused = timerFailure.thenAccept(lifecycle::fail);
+    var _ = timerFailure.thenAccept(lifecycle::fail);
   }
 
   void run(ClusterProbe probe, CloseSequence closing) throws IOException, StartException {
@@ -176,7 +176,7 @@ final class RaftNode implements Node, TestHooks {
     if (!isInstance()) {
       CompletableFuture<Void> ready = replication.ready();
       report.addIgnoresList(() -> ready.isDone() && programGate.ignoresItsList());
-      var unused = ready.thenRun(ignoredList::warn);
+      var _ = ready.thenRun(ignoredList::warn);
     }
   }
 

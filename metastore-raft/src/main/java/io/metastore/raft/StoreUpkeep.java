@@ -237,7 +237,7 @@ final class StoreUpkeep {
     flusher.removed(awaited);
     // No writes come that would make the engine free the space.
     if (quota.awaitsSpace(views.state())) {
-      var unused =
+      var _ =
           quota
               .reclaimSpace()
               .whenComplete(

@@ -38,7 +38,7 @@ class BackgroundErrorTest {
     List<String> written = new ArrayList<>();
     Node node = Nodes.startReady(options);
     // The first large value raises the store's format, which would fail before RocksDB does.
-    var unusedFirst = Nodes.get(Nodes.putAsync(node, "first", VALUE));
+    var _ = Nodes.get(Nodes.putAsync(node, "first", VALUE));
     // In a directory that is not there, RocksDB can use its open files, but create none.
     Files.move(store, lost);
     assertThrows(
@@ -46,7 +46,7 @@ class BackgroundErrorTest {
         () -> {
           while (written.size() < WRITES_MAX) {
             String key = "k" + written.size();
-            var unused = Nodes.get(Nodes.putAsync(node, key, VALUE));
+            var _ = Nodes.get(Nodes.putAsync(node, key, VALUE));
             written.add(key);
           }
         });

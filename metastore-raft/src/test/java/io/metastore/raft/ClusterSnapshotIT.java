@@ -236,7 +236,7 @@ class ClusterSnapshotIT {
       Node first = cluster.node("n1");
       fillLog(first);
       purge(cluster);
-      var unused = ClusterMembersIT.add(first, cluster.reserve("n2"), true);
+      var _ = ClusterMembersIT.add(first, cluster.reserve("n2"), true);
       CompletableFuture<Node> second = new CompletableFuture<>();
       Runnable endApplying = () -> ((RaftNode) second.join()).applyLoop.close();
       second.complete(cluster.join("n2", HookedProvider.restoring("memory", endApplying)));
@@ -255,7 +255,7 @@ class ClusterSnapshotIT {
       Node first = cluster.node("n1");
       fillLog(first);
       purge(cluster);
-      var unused = ClusterMembersIT.add(first, cluster.reserve("n2"), false);
+      var _ = ClusterMembersIT.add(first, cluster.reserve("n2"), false);
       AtomicInteger snapshots = new AtomicInteger();
       Node second =
           cluster.join(
@@ -339,7 +339,7 @@ class ClusterSnapshotIT {
       Node back = cluster.start(away);
       assertTrue(back.awaitReady(TIMEOUT));
       assertEquals(List.of("big"), keys(back));
-      var unused = ClusterMembersIT.add(moved, cluster.reserve("n4"), false);
+      var _ = ClusterMembersIT.add(moved, cluster.reserve("n4"), false);
       assertTrue(cluster.join("n4").awaitReady(TIMEOUT));
       RaftClusterIT.assertEqualHashes(cluster);
     }
@@ -350,7 +350,7 @@ class ClusterSnapshotIT {
     try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 1)) {
       fillLog(cluster.node("n1"));
       purge(cluster);
-      var unused = ClusterMembersIT.add(cluster.node("n1"), cluster.reserve("n2"), true);
+      var _ = ClusterMembersIT.add(cluster.node("n1"), cluster.reserve("n2"), true);
       AtomicInteger restores = new AtomicInteger();
       CountDownLatch release = new CountDownLatch(1);
       Node second =

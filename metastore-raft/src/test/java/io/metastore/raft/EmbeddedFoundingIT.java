@@ -36,16 +36,16 @@ class EmbeddedFoundingIT {
           name ->
               members.open(mayJoin ? members.ofThree(name) : members.founder(name, "a", "b", "c"));
       Metastore a = open.apply("a");
-      var unusedOthers = List.of(open.apply("b"), open.apply("c"));
+      var _ = List.of(open.apply("b"), open.apply("c"));
       write(a);
       members.stop("a", "b", "c");
       members.empty("b");
       members.empty("c");
 
       Metastore b = open.apply("b").withTimeout(ELECTIONS);
-      var unusedEmpty = open.apply("c");
+      var _ = open.apply("c");
       assertThrows(UnavailableException.class, () -> b.get("k"));
-      var unusedWithData = open.apply("a");
+      var _ = open.apply("a");
       assertThrows(UnavailableException.class, () -> b.get("k"));
     }
   }

@@ -129,7 +129,7 @@ class EmbeddedJoinIT {
       EmbeddedSetup b = members.joiner("b", members.url("a"));
       members.assertRefused("need a credential", b);
 
-      var unused = a.admin().addLearner(List.of(b.options().peerUrl()));
+      var _ = a.admin().addLearner(List.of(b.options().peerUrl()));
       awaitVoters(members.open(b), 2);
     }
   }
@@ -161,7 +161,7 @@ class EmbeddedJoinIT {
       EmbeddedSetup b = members.joiner("b", servers.peerUrl("n1"));
       members.assertRefused("it is a server", b);
 
-      var unused = ClusterMembersIT.add(servers.node("n1"), b.options().peerUrl(), true);
+      var _ = ClusterMembersIT.add(servers.node("n1"), b.options().peerUrl(), true);
       awaitVoters(members.open(b), 2);
     }
   }

@@ -219,6 +219,6 @@ class FailoverIT {
     // Each of the last three members is needed. The dead leader's port refuses.
     awaitConnected();
     closeProxy(second);
-    var unused = kill(3);
+    var _ = kill(3);
   }
 }

@@ -112,7 +112,7 @@ final class FillingDisk {
     rooms++;
     // At once, because it is read at any time.
     Path next = Files.writeString(room.resolveSibling("room.next"), rooms + " " + writes);
-    var unused = Files.move(next, room, StandardCopyOption.ATOMIC_MOVE);
+    var _ = Files.move(next, room, StandardCopyOption.ATOMIC_MOVE);
   }
 
   boolean isFull() {

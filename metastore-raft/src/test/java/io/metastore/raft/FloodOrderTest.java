@@ -48,7 +48,7 @@ final class FloodOrderTest {
       List<CompletableFuture<?>> scans = new ArrayList<>();
       try {
         for (int i = 0; i < 2; i++) {
-          var unused = scan(node, new Flow("test", i), false, threads::acquireUninterruptibly);
+          var _ = scan(node, new Flow("test", i), false, threads::acquireUninterruptibly);
         }
         Await.until("both threads are held", () -> threads.getQueueLength() == 2);
         for (int i = 0; i < 300; i++) {

@@ -77,7 +77,7 @@ final class FormatMigrationTest {
         assertEquals(before, left, "the earlier release finds its files after " + changes);
       }
       interruptNextChange(data, identity.migrating());
-      boolean unused = crashes(options, 1);
+      var _ = crashes(options, 1);
       FormatMigration.run(options);
       assertEquals(after, files(options), "after " + changes);
       assertEquals(records, records(options), "after " + changes);

@@ -100,7 +100,7 @@ class JoinIT {
     try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 2)) {
       String leader = cluster.leader();
       String follower = cluster.other(leader);
-      var unused = ClusterMembersIT.add(cluster.node(leader), cluster.reserve("n3"), true);
+      var _ = ClusterMembersIT.add(cluster.node(leader), cluster.reserve("n3"), true);
 
       try (Node added = Node.start(cluster.joining("n3", Set.of(follower)))) {
         assertTrue(added.awaitReady(TIMEOUT));

@@ -19,7 +19,7 @@ class LaterTermIT {
     try (TestCluster cluster = TestCluster.start(temp, "memory", 1)) {
       cluster.awaitPublished();
       Node leader = cluster.node("n1");
-      var unused = ClusterMembersIT.add(leader, cluster.reserve("n2"), true);
+      var _ = ClusterMembersIT.add(leader, cluster.reserve("n2"), true);
       RaftNode learner = (RaftNode) cluster.join("n2");
       assertTrue(learner.awaitReady(TIMEOUT));
 

@@ -140,7 +140,7 @@ class NewVoterIT {
 
   /** The heartbeat starts the member's election timeout. */
   private static void loseLeaderAfterHeartbeat(RaftServer.Division member) throws Exception {
-    var unused =
+    var _ =
         ((RaftServerProtocol) member)
             .appendEntries(
                 AppendEntriesRequestProto.newBuilder()

@@ -136,7 +136,7 @@ final class NodeMaintenanceTest {
                 .compact(
                     CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build(),
                     TIMEOUT));
-        var unused =
+        var _ =
             node.store()
                 .openTxn(
                     lists, TIMEOUT, ReplyReader.LOCAL); // never read, and closed with the member
@@ -236,7 +236,7 @@ final class NodeMaintenanceTest {
       }
     }
     try (Node node = Nodes.startReady(withMaintenance(options, QUOTA_BYTES, false))) {
-      var unused = Nodes.all(node); // waits for the replay of the log
+      var _ = Nodes.all(node); // waits for the replay of the log
       assertEquals(ErrorCode.NO_SPACE, refusal(putRandom(node, 0, random)));
       compactAll(node, /* physical= */ false);
 

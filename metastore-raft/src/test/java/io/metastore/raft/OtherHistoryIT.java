@@ -69,8 +69,7 @@ class OtherHistoryIT {
       FileTrees.delete(cluster.data("n1"));
       Node voter = cluster.startAsFounderOf("n1", Set.of("n1"));
       // The replica misses its voter, and searches while the voter listens for peers.
-      var unused =
-          ((RaftNode) replica).replication.ratis().peers().locator().ownAddressesAtOthers();
+      var _ = ((RaftNode) replica).replication.ratis().peers().locator().ownAddressesAtOthers();
       get(voter.ready());
       put(voter, "new", "v");
       assertEquals(List.of("new"), keys(voter));

@@ -116,7 +116,7 @@ final class PeerKeyIT {
   }
 
   private static void change(Node node, AuthCommand.Builder command) throws Exception {
-    var unused = get(node.auth().change(Identity.TRUSTED, command.build(), Message.class, TIMEOUT));
+    var _ = get(node.auth().change(Identity.TRUSTED, command.build(), Message.class, TIMEOUT));
   }
 
   /** Sets root's password, and restarts the members with the means to check it. */
@@ -327,8 +327,7 @@ final class PeerKeyIT {
   void anAddedMemberIsAdmittedOnce() throws Exception {
     try (TestCluster cluster = closedCluster(1)) {
       var add = MemberAddRequest.newBuilder().addPeerURLs(cluster.reserve("n2").toString());
-      var unused =
-          get(cluster.node("n1").cluster().memberAdd(add.setIsLearner(true).build(), TIMEOUT));
+      var _ = get(cluster.node("n1").cluster().memberAdd(add.setIsLearner(true).build(), TIMEOUT));
       assertServes(cluster.join("n2"));
       awaitClosed(cluster);
       cluster.stop("n2");
@@ -426,7 +425,7 @@ final class PeerKeyIT {
   void anEmptyFirstFounderBeginsNoSecondCluster() throws Exception {
     try (TestCluster cluster = closedCluster(1)) {
       var add = MemberAddRequest.newBuilder().addPeerURLs(cluster.reserve("n2").toString());
-      var unused = get(cluster.node("n1").cluster().memberAdd(add.build(), TIMEOUT));
+      var _ = get(cluster.node("n1").cluster().memberAdd(add.build(), TIMEOUT));
       assertServes(cluster.join("n2"));
       awaitClosed(cluster);
       loseDisk(cluster, "n1");

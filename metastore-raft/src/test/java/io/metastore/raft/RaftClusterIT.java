@@ -104,7 +104,7 @@ class RaftClusterIT {
       int writes = 0;
       while (leader.replication.ratis().division().getInfo().isLeader()) {
         assertTrue(writes++ < Window.BATCHES_MAX, "it leads until its window is full");
-        var unused = Nodes.putAsync(leader, "k", "v");
+        var _ = Nodes.putAsync(leader, "k", "v");
         TaskScope.pause(TestCluster.ELECTION.toNanos());
       }
       cluster.heal();

@@ -85,7 +85,7 @@ final class ReadinessIT {
       Nodes.put(leader, "key", "committed");
       cluster.isolate(leader);
       long before = leader.replication.log().lastIndex();
-      var unused = Nodes.putAsync(leader, "key", "not committed");
+      var _ = Nodes.putAsync(leader, "key", "not committed");
       TestCluster.until("the entry", () -> leader.replication.log().lastIndex() > before);
       stopAll(cluster);
       Node alone = cluster.start(name);
@@ -110,7 +110,7 @@ final class ReadinessIT {
               RatisIds.raftPeer(1, cluster.reserve("nobody").getAuthority(), false)
                   .getRaftPeerProto());
       var events = behind.replication.ratis().division().getStateMachine().followerEvent();
-      var unused = events.notifyInstallSnapshotFromLeader(role.build(), TermIndex.INITIAL_VALUE);
+      var _ = events.notifyInstallSnapshotFromLeader(role.build(), TermIndex.INITIAL_VALUE);
       CompletableFuture<Void> waiting = behind.whenCurrent(TIMEOUT);
       TestCluster.until("a restart would not trust the store", () -> Files.notExists(joined));
       assertFalse(waiting.isDone());

@@ -100,7 +100,7 @@ final class ReplicaIT {
       ((TestHooks) replica).ignore(others);
       majority.forEach(node -> ((TestHooks) node).ignore(Set.of(id(leader), id(replica))));
 
-      var unused = Nodes.putAsync(leader, "uncommitted", "2");
+      var _ = Nodes.putAsync(leader, "uncommitted", "2");
       RangeRequest read = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("old")).build();
       var linearizable = replica.store().range(read, Duration.ofMillis(500));
       assertThrows(ExecutionException.class, () -> get(linearizable));

@@ -53,11 +53,10 @@ final class ReusedLeaseIdTest {
 
   private void expireBehindRevokeAndGrant(RaftNode node) throws InterruptedException {
     entries.drainPermits();
-    var unusedPut = Nodes.putAsync(node, "holds up", "the next entry");
+    var _ = Nodes.putAsync(node, "holds up", "the next entry");
     until("the put waits", entries::hasQueuedThreads);
-    var unusedRevoke =
-        node.store().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(ID).build(), TIMEOUT);
-    var unusedGrant = node.store().leaseGrant(grant(600), TIMEOUT);
+    var _ = node.store().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(ID).build(), TIMEOUT);
+    var _ = node.store().leaseGrant(grant(600), TIMEOUT);
     entries.release();
     until("the revoke and the grant are one entry", () -> !proposalWaits(node));
     until(

@@ -95,7 +95,7 @@ class RevisionJumpIT {
       Node sole = cluster.startForced("n1");
       assertTrue(sole.awaitReady(TIMEOUT));
       assertEquals(List.of("a"), keys(sole));
-      long unused = putAfter(sole, lost);
+      var _ = putAfter(sole, lost);
     }
   }
 
@@ -108,7 +108,7 @@ class RevisionJumpIT {
       Node sole = cluster.start("n1");
       assertTrue(sole.awaitReady(TIMEOUT));
       assertFalse(Files.exists(marker));
-      long unused = putAfter(sole, lost);
+      var _ = putAfter(sole, lost);
     }
   }
 

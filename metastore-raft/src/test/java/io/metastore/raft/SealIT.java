@@ -380,7 +380,7 @@ final class SealIT {
       // As by the command, which gives each restore of one backup the same ids.
       NodeOptions options = Nodes.options(temp.resolve(name), "rocksdb");
       try (SnapshotFile file = SnapshotFile.open(snapshot, true)) {
-        var unused =
+        var _ =
             MemberRestore.of(options, options.cluster()).run(file.contents(), MemberRestore.JUMP);
       }
       all.start(name);

@@ -175,7 +175,7 @@ final class StoreGuardIT {
       String leader = cluster.leader();
       long next = cluster.node(cluster.other(leader)).consensus().memberId();
       var move = MoveLeaderRequest.newBuilder().setTargetID(next).build();
-      var unused = cluster.node(leader).cluster().moveLeader(move, TIMEOUT);
+      var _ = cluster.node(leader).cluster().moveLeader(move, TIMEOUT);
       TestCluster.until("the next term", () -> writer.consensus().term() > term);
       cluster.leader();
       put(writer, "large", "");

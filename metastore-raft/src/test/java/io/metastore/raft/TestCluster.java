@@ -281,7 +281,7 @@ public final class TestCluster implements AutoCloseable {
   void move(String name) throws Exception {
     Node moving = node(name);
     URI after = reserve(name);
-    var unused =
+    var _ =
         Nodes.get(
             moving
                 .cluster()
@@ -431,7 +431,7 @@ public final class TestCluster implements AutoCloseable {
 
   private static void join(Thread thread) {
     try {
-      boolean unused = thread.join(Nodes.TIMEOUT);
+      var _ = thread.join(Nodes.TIMEOUT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

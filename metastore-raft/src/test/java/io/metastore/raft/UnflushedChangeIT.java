@@ -31,7 +31,7 @@ class UnflushedChangeIT {
     CompletableFuture<Boolean> held;
     do {
       CompletableFuture<Boolean> attempt = new CompletableFuture<>();
-      var unused =
+      var _ =
           PrivateAccess.logWorkers(member.division().getRaftLog())
               .drained()
               .thenRun(

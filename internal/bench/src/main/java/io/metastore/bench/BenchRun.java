@@ -116,8 +116,7 @@ final class BenchRun {
   /** Runs a loop for the warm-up time, without a result. */
   void warmUp(Limits limits, Function<Limits, Loop> loop) throws InterruptedException {
     if (!options.warmup().isZero()) {
-      var unused =
-          loop.apply(limits.ending(Long.MAX_VALUE, options.warmup())).run(progress("warm-up"));
+      var _ = loop.apply(limits.ending(Long.MAX_VALUE, options.warmup())).run(progress("warm-up"));
     }
   }
 

@@ -103,7 +103,7 @@ final class CompactCommand extends MeasuringCommand {
         SingleCalls.send(run.connections().getFirst(), EtcdMethod.COMPACT, request);
     var ignored = compacted.whenComplete((answer, failure) -> loop.end());
     Measurements outcome = loop.run(run.progress("during"));
-    var unused = SingleCalls.await(compacted);
+    var _ = SingleCalls.await(compacted);
     return outcome;
   }
 }

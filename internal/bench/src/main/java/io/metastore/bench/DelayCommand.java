@@ -65,7 +65,7 @@ final class DelayCommand extends CheckedCommand {
   int run() throws IOException, InterruptedException {
     try (DelayProxy proxy = new DelayProxy(roundTrip)) {
       for (Map.Entry<Integer, Integer> ports : targets.entrySet()) {
-        var unused = proxy.forward(ports.getKey(), ports.getValue());
+        var _ = proxy.forward(ports.getKey(), ports.getValue());
       }
       command().getErr().println("bench: listening on " + targets.keySet());
       command().getErr().flush();

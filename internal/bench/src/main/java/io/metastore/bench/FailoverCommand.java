@@ -64,13 +64,13 @@ final class FailoverCommand extends MeasuringCommand {
       // A platform thread, because it wakes up more punctually.
       scope.forkPlatform("puts", () -> loop.run(run.progress("puts")));
       TaskScope.pause(options.warmup().toNanos());
-      var unusedBefore = puts.awaitNewPut(options.giveUp());
-      var unusedPause = puts.takeLongestPause();
+      var _ = puts.awaitNewPut(options.giveUp());
+      var _ = puts.takeLongestPause();
       causeFault();
       firstPut = puts.awaitNewPut(options.giveUp());
       TaskScope.pause(after.toNanos());
       // A pause counts only when it has ended.
-      var unusedAfter = puts.awaitNewPut(options.giveUp());
+      var _ = puts.awaitNewPut(options.giveUp());
       longestPause = puts.takeLongestPause();
     }
     Map<String, Object> settings = options.settings();

@@ -87,7 +87,7 @@ final class PutCommand extends MeasuringCommand {
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start();
     try {
-      var unused = process.onExit().thenRun(loop::end);
+      var _ = process.onExit().thenRun(loop::end);
       Measurements outcome = loop.run(run.progress("put"));
       if (outcome.isClean() && process.waitFor() != 0) {
         throw new IOException(during + " ended with exit code " + process.exitValue());

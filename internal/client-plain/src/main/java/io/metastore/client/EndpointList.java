@@ -171,7 +171,7 @@ final class EndpointList {
     }
     for (URI url : urls.values()) {
       // A connection that is closing gets no further channel.
-      boolean unused = connection.use(open -> insert(url, next));
+      var _ = connection.use(open -> insert(url, next));
     }
     next.addAll(others);
     order = List.copyOf(next);
@@ -197,7 +197,7 @@ final class EndpointList {
           .map(EndpointChannel::url)
           .map(HostPort::of)
           .noneMatch(HostPort.of(url)::equals)) {
-        boolean unused = connection.use(open -> insert(url, next));
+        var _ = connection.use(open -> insert(url, next));
       }
     }
     order = List.copyOf(next);

@@ -147,12 +147,12 @@ public final class RemoteMember implements AutoCloseable {
 
     @Override
     public void request(int responses) {
-      boolean unused = connection.use(channel -> super.request(responses));
+      var _ = connection.use(channel -> super.request(responses));
     }
 
     @Override
     public void cancel(@Nullable String message, @Nullable Throwable cause) {
-      boolean unused = connection.use(channel -> super.cancel(message, cause));
+      var _ = connection.use(channel -> super.cancel(message, cause));
     }
   }
 

@@ -88,13 +88,13 @@ public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
   /** Throws unless a member confirms that it has all acknowledged writes. */
   static void requireCurrent(RemoteMember sender, Duration timeout) {
     try {
-      var unused = sender.call(Call.RANGE, LINEARIZABLE_READ, timeout);
+      var _ = sender.call(Call.RANGE, LINEARIZABLE_READ, timeout);
     } catch (StatusRuntimeException e) {
       if (!ErrorCode.CORRUPT.text().equals(e.getStatus().getDescription())) {
         throw e;
       }
       // Behind the fence of a migration MetaStore shows no keys, but still its members.
-      var unused =
+      var _ =
           sender.call(
               Call.MEMBERS, MemberListRequest.newBuilder().setLinearizable(true).build(), timeout);
     }

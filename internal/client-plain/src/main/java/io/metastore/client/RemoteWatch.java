@@ -152,7 +152,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
   }
 
   private void openWith(CompletableFuture<String> login, boolean afterRefusal) {
-    var unused =
+    var _ =
         login.whenComplete(
             (token, failure) -> {
               if (failure == null) {
@@ -317,7 +317,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
     private void checkRevision(WatchResponse created) {
       RangeRequest read =
           RangeRequest.newBuilder().setKey(create.getKey()).setCountOnly(true).build();
-      var unused =
+      var _ =
           RetryingCall.send(connection, Call.RANGE, read, READ_TIMEOUT, Integer.MAX_VALUE)
               .whenComplete(
                   (now, failure) -> {

@@ -133,7 +133,7 @@ final class RetryingCall<Q extends Message, R extends Message> implements Endpoi
   }
 
   private void attemptWith(CompletableFuture<String> login) {
-    var unused =
+    var _ =
         login.whenComplete(
             (token, failure) -> {
               if (failure == null) {

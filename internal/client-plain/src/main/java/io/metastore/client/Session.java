@@ -163,7 +163,7 @@ final class Session {
   void renew(@Nullable String old) {
     if (!passwordRefused) {
       // After a failure the old token stays, and the next call that is refused logs in.
-      var unused = tokenAfter(old);
+      var _ = tokenAfter(old);
     }
   }
 
@@ -182,7 +182,7 @@ final class Session {
       return CompletableFuture.failedFuture(setback);
     }
     CompletableFuture<String> next = new CompletableFuture<>();
-    var unused =
+    var _ =
         tokenAfter(refused)
             .whenComplete(
                 (issued, failure) -> {
@@ -196,7 +196,7 @@ final class Session {
   }
 
   private void logIn(CompletableFuture<String> next) {
-    var unused =
+    var _ =
         source
             .fetch(connection, timeout)
             .whenComplete(
@@ -212,7 +212,7 @@ final class Session {
   private void logIn(User own, CompletableFuture<String> next) {
     AuthenticateRequest request =
         AuthenticateRequest.newBuilder().setName(own.name()).setPassword(own.password()).build();
-    var unused =
+    var _ =
         RetryingCall.send(connection, Call.AUTHENTICATE, request, timeout, Integer.MAX_VALUE)
             .whenComplete(
                 (answer, failure) -> {

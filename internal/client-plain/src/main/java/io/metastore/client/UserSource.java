@@ -63,7 +63,7 @@ record UserSource(Supplier<User> supplier, boolean fixed) {
                   ErrorCode.TIMEOUT, "the supplier of credentials has not answered in time"));
           asking.interrupt();
         });
-    var unused = answer.whenComplete((user, failure) -> timer.cancel());
+    var _ = answer.whenComplete((user, failure) -> timer.cancel());
     return answer;
   }
 

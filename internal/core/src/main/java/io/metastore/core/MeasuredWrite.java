@@ -59,7 +59,7 @@ record MeasuredWrite(
     }
     ReplyLimit limit = keys.inPieces() ? keys.limit() : ReplyLimit.ofMemory(bytesMax / 2);
     ReplyCollector collector = keys.collector();
-    var unused = result.whenComplete((response, failure) -> collector.close());
+    var _ = result.whenComplete((response, failure) -> collector.close());
     return keys.reads()
         .beforeWrite(txn, reply.ranges(), timeout, view -> reply.collect(view, collector))
         .thenCompose(

@@ -87,7 +87,7 @@ final class SortedKeyStream implements KeyStream {
     closed = true;
     CompletableFuture<OpenResponse<RangeResponse>> response = opened;
     if (response != null && !response.cancel(false)) {
-      var unused = response.thenAccept(OpenResponse::close);
+      var _ = response.thenAccept(OpenResponse::close);
     }
   }
 }

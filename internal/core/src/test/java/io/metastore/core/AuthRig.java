@@ -78,7 +78,7 @@ final class AuthRig implements AutoCloseable {
         barrier.complete(null);
       } else if (rig.scans.isEmpty()) {
         // The call is on a thread of the disk. A timeout means that nothing will end it.
-        var unused = call.handle((result, failure) -> true).orTimeout(1, TimeUnit.MINUTES).join();
+        var _ = call.handle((result, failure) -> true).orTimeout(1, TimeUnit.MINUTES).join();
       }
       rig.scan();
     }

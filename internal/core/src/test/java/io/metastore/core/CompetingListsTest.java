@@ -60,7 +60,7 @@ final class CompetingListsTest {
     rig = new StoreRig(directory);
     store = rig.withLargeRequests(replies, 64 << 20);
     for (int i = 0; i < KEYS; i++) {
-      var unused = rig.consensus.propose(Texts.put("k" + i, "v".repeat(100_000)), TIMEOUT);
+      var _ = rig.consensus.propose(Texts.put("k" + i, "v".repeat(100_000)), TIMEOUT);
     }
   }
 
@@ -94,7 +94,7 @@ final class CompetingListsTest {
   @Test
   void clientsThatLookAlikeGetAllSixPlacesOfABudgetAndKeepNobodyOut() {
     for (int i = 0; i < 3; i++) {
-      var unused = rig.consensus.propose(Texts.put("l" + i, "v".repeat(1_000_000)), TIMEOUT);
+      var _ = rig.consensus.propose(Texts.put("l" + i, "v".repeat(1_000_000)), TIMEOUT);
     }
     MemoryBudget memory = new MemoryBudget(200 << 20);
     try (LargeReplies six =
@@ -152,7 +152,7 @@ final class CompetingListsTest {
     try (var response = list.join()) {
       if (step == 2) {
         response.next(response.outline().getKvsList().getLast()).join();
-        var unused = response.whole();
+        var _ = response.whole();
       } else if (step == 3) {
         assertEquals(KEYS, response.whole().join().getKvsCount());
       }

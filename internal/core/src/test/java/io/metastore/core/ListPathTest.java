@@ -103,14 +103,14 @@ final class ListPathTest {
   }
 
   private void put(String key, int valueBytes) {
-    var unused = rig.consensus.propose(Texts.put(key, "v".repeat(valueBytes)), TIMEOUT);
+    var _ = rig.consensus.propose(Texts.put(key, "v".repeat(valueBytes)), TIMEOUT);
   }
 
   private void fill() {
     for (int i = 0; i < KEYS; i++) {
       if (i == KEYS / 6) {
         // The later values are separate.
-        var unused = rig.consensus.propose(Texts.finalizeUpgrade(), TIMEOUT);
+        var _ = rig.consensus.propose(Texts.finalizeUpgrade(), TIMEOUT);
       }
       put(key(i), VALUE_BYTES);
     }
@@ -125,7 +125,7 @@ final class ListPathTest {
         StoreRig.refusal(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL)));
     assertEquals(0, rig.engine.gets(Keyspace.VALUES));
     limit(0, 1, 64 * MIB);
-    var unused = encoding(done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL)));
+    var _ = encoding(done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL)));
     assertEquals(KEYS - KEYS / 6, rig.engine.gets(Keyspace.VALUES));
   }
 
@@ -134,7 +134,7 @@ final class ListPathTest {
     limit(64 * MIB, 1, 64 * MIB);
     fill();
     RangeRequest.Builder page = ALL.toBuilder().setKey(bytes(key(10))).setLimit(24);
-    var unused = encoding(done(store.openRange(page.build(), TIMEOUT, ReplyReader.LOCAL)));
+    var _ = encoding(done(store.openRange(page.build(), TIMEOUT, ReplyReader.LOCAL)));
     page.setKey(bytes(key(33) + "\0"));
 
     int before = rig.engine.steps();
@@ -162,7 +162,7 @@ final class ListPathTest {
     fill();
     IntStream.range(0, KEYS).forEach(i -> put("small" + i, 1));
     RangeRequest.Builder page = ALL.toBuilder().setKey(bytes(key(KEYS / 2))).setLimit(KEYS / 2);
-    var unused = encoding(done(store.openRange(page.build(), TIMEOUT, ReplyReader.LOCAL)));
+    var _ = encoding(done(store.openRange(page.build(), TIMEOUT, ReplyReader.LOCAL)));
     page.setKey(bytes(key(KEYS - 1) + "\0"));
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     txn.addSuccessBuilder().setRequestPut(StoreRig.put("a", "v"));
@@ -182,7 +182,7 @@ final class ListPathTest {
   @EnumSource(names = {"ASCEND", "DESCEND"})
   void pagesHaveEachRecordOnceWhateverThePreviousPageHad(SortOrder order) throws IOException {
     limit(64 * MIB, 2, 64 * MIB);
-    var unused = rig.consensus.propose(Texts.finalizeUpgrade(), TIMEOUT);
+    var _ = rig.consensus.propose(Texts.finalizeUpgrade(), TIMEOUT);
     for (int i = 0; i < KEYS; i++) {
       put(key(i), i / 7 % 2 == 0 ? 8 * VALUE_BYTES : i % 3);
     }
@@ -604,7 +604,7 @@ final class ListPathTest {
   @Tag("long")
   void aTargetWithoutOrderSortsTheStream(SortTarget target) {
     fill();
-    var unused = rig.consensus.propose(Texts.delete(key(0)), TIMEOUT);
+    var _ = rig.consensus.propose(Texts.delete(key(0)), TIMEOUT);
     put(key(0), 1);
     put(key(0), VALUE_BYTES + 1);
     RangeRequest sorted = ALL.toBuilder().setSortTarget(target).build();

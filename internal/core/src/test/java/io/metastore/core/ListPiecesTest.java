@@ -38,7 +38,7 @@ final class ListPiecesTest {
   ListPiecesTest(@TempDir Path directory) throws IOException {
     rig = new StoreRig(directory);
     for (int i = 0; i < KEYS; i++) {
-      var unused = rig.consensus.propose(Texts.put(key(i), "v".repeat(100 * i)), TIMEOUT);
+      var _ = rig.consensus.propose(Texts.put(key(i), "v".repeat(100 * i)), TIMEOUT);
     }
     CountStep step;
     do {

@@ -154,7 +154,7 @@ class PackedWritesTest {
 
   private void raise(ClusterVersion version) {
     MemberCommand.Builder command = MemberCommand.newBuilder().setVersion(version.record());
-    var unused = rig.consensus.propose(Proposal.newBuilder().setMember(command).build(), TIMEOUT);
+    var _ = rig.consensus.propose(Proposal.newBuilder().setMember(command).build(), TIMEOUT);
   }
 
   private Proposal proposed() {

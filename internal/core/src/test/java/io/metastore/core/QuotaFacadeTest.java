@@ -97,7 +97,7 @@ final class QuotaFacadeTest {
   void settingAQuotaReadsNoKeyOnTheApplyThread() throws Exception {
     finalizeUpgrade();
     users.rig.put("/a/1");
-    var unused = users.rig.engine.takeScans(Keyspace.CURRENT);
+    var _ = users.rig.engine.takeScans(Keyspace.CURRENT);
 
     QuotaResponse set = users.done(users.rig.store.quotaSet(limits("/a/", 0, 9), TIMEOUT));
 

@@ -45,7 +45,7 @@ final class MetastoreExtension implements BeforeAllCallback, AfterAllCallback, P
 
     private static void await(FutureTask<Boolean> store) {
       try {
-        boolean unused = store.get();
+        var _ = store.get();
       } catch (ExecutionException e) {
         throw new IllegalStateException("a store did not close: " + e.getCause(), e.getCause());
       } catch (InterruptedException e) {

@@ -12,7 +12,7 @@ final class Patient {
 
   /** Puts a key, perhaps more than once. */
   static void put(Metastore store, String key, String value) {
-    var unused = Await.answer("put " + key, () -> store.put(key, value));
+    var _ = Await.answer("put " + key, () -> store.put(key, value));
   }
 
   /** Returns the value of a key that exists. */

@@ -77,7 +77,7 @@ final class CallOrder {
       own.writes = allOf(own.writes, ended);
     }
     own.count++;
-    var unused = ended.thenRun(() -> forget(target, own));
+    var _ = ended.thenRun(() -> forget(target, own));
     return earlier;
   }
 

@@ -127,7 +127,7 @@ final class JoinedNode implements AutoCloseable {
         address,
         consumer,
         (nothing, failure) -> {
-          var unused = failure == null ? removal.tryComplete() : removal.tryFail(failure);
+          var _ = failure == null ? removal.tryComplete() : removal.tryFail(failure);
         });
     calls.start(
         () -> leaderWait.await(answered),

@@ -126,7 +126,7 @@ public final class ClosedFolders {
 
   private static void setMode(Path path, int mode) throws IOException {
     if (UnixFile.of(path).filter(file -> file.mode() != mode).isPresent()) {
-      boolean unused = set(path, "unix:mode", mode);
+      var _ = set(path, "unix:mode", mode);
     }
   }
 

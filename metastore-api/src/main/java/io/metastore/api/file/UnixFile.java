@@ -73,7 +73,7 @@ public record UnixFile(int user, int group, int mode) {
   public static void leaveToOwner(Path entry) throws IOException {
     UnixFile above = above(entry).orElse(null);
     if (above != null && !above.isSticky()) {
-      boolean unused = above.takeFromRoot(entry);
+      var _ = above.takeFromRoot(entry);
     }
   }
 

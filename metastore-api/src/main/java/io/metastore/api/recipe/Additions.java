@@ -72,8 +72,8 @@ final class Additions {
   /** Fails a call that waits behind others while the store is silent for the whole timeout. */
   private void limitWait(Addition call, Duration timeout, Duration passed) {
     CompletableFuture<Void> due = slot.delay(timeout.minus(passed));
-    var unusedEnd = call.sum().whenComplete((sum, failure) -> due.cancel(false));
-    var unused =
+    var _ = call.sum().whenComplete((sum, failure) -> due.cancel(false));
+    var _ =
         due.thenRun(
             () -> {
               Duration silence = Duration.ofNanos(System.nanoTime() - answeredNanos);

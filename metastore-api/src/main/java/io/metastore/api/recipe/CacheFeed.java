@@ -186,7 +186,7 @@ final class CacheFeed {
     reportContact();
     if (!backoff.pause()) {
       // Only close() ends the cache. This may be an interrupt that a listener has left behind.
-      boolean unused = Thread.interrupted();
+      var _ = Thread.interrupted();
     }
   }
 

@@ -245,7 +245,7 @@ final class Candidature {
     lock.lock();
     try {
       interruptible = false;
-      boolean unused = Thread.interrupted();
+      var _ = Thread.interrupted();
     } finally {
       lock.unlock();
     }

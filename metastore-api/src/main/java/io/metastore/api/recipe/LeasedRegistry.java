@@ -207,7 +207,7 @@ final class LeasedRegistry extends InstanceRegistry {
      * the program's callback may have consumed an interrupt, or left one behind.
      */
     private boolean isOpen() {
-      boolean unused = Thread.interrupted();
+      var _ = Thread.interrupted();
       return !closed;
     }
 
@@ -237,7 +237,7 @@ final class LeasedRegistry extends InstanceRegistry {
       }
       leave();
       // A thread that still runs may be about to set another entry.
-      var unused = stopped.thenRun(this::leave);
+      var _ = stopped.thenRun(this::leave);
     }
 
     private void leave() {

@@ -152,7 +152,7 @@ final class QueueView {
     lock.lock();
     try {
       while (!ended && (!waiters.isEmpty() || System.nanoTime() - lastUseNanos < interval)) {
-        long unused = ending.awaitNanos(interval);
+        var _ = ending.awaitNanos(interval);
       }
     } finally {
       lock.unlock();
@@ -206,7 +206,7 @@ final class QueueView {
         if (shown && keys.firstEntry().getKey().equals(place.key())) {
           return OptionalLong.of(revision);
         }
-        long unused = turn.awaitNanos(Math.min(left, Background.CHECK_INTERVAL.toNanos()));
+        var _ = turn.awaitNanos(Math.min(left, Background.CHECK_INTERVAL.toNanos()));
       }
       return OptionalLong.empty();
     } catch (InterruptedException e) {

@@ -93,7 +93,7 @@ final class SpareLeases {
   private void scheduleSweep() {
     if (!sweepIsDue && !spares.isEmpty()) {
       sweepIsDue = true;
-      var unused = slot.delay(IDLE).thenCompose(passed -> sweep(IDLE));
+      var _ = slot.delay(IDLE).thenCompose(passed -> sweep(IDLE));
     }
   }
 

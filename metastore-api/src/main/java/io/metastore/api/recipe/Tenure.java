@@ -66,7 +66,7 @@ final class Tenure {
    */
   static Tenure begin(RecipeHost store, Place place, long seen) {
     Tenure tenure = new Tenure(store, place);
-    var unused = tenure.unwatched.whenComplete((passed, closed) -> tenure.observeKey(seen));
+    var _ = tenure.unwatched.whenComplete((passed, closed) -> tenure.observeKey(seen));
     return tenure;
   }
 
@@ -166,7 +166,7 @@ final class Tenure {
   }
 
   private static void tell(Supplier<Thread> listener) {
-    var unused = listener.get();
+    var _ = listener.get();
   }
 
   private void awaitLeaseEnd() {

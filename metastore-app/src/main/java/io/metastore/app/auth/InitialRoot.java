@@ -144,7 +144,7 @@ public final class InitialRoot {
           return;
         }
         AuthCommand step = nextStep(state, passwords);
-        var unused = auth.change(Identity.TRUSTED, step, Message.class, STEP_MAX).get();
+        var _ = auth.change(Identity.TRUSTED, step, Message.class, STEP_MAX).get();
         replacedRoot |= step.hasUserDelete();
         applied.accept(step);
         if (step.hasEnable()) {

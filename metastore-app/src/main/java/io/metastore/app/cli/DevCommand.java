@@ -114,7 +114,7 @@ final class DevCommand implements Callable<Integer> {
   /** Removes the hook, so that the exit code is that of the command. */
   private static void remove(Thread hook) throws InterruptedException {
     try {
-      boolean unused = Runtime.getRuntime().removeShutdownHook(hook);
+      var _ = Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
       // The JVM runs the hook already, which ends the process.
       hook.join();

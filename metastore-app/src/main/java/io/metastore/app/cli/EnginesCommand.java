@@ -72,7 +72,7 @@ final class EnginesCommand implements Callable<Integer> {
     StorageEngines engines = StorageEngines.installed(config);
     for (String name : names) {
       try {
-        var unused = engines.named(name, name);
+        var _ = engines.named(name, name);
       } catch (StartException missing) {
         // The engine may be in a plug-in that does not load.
         List<String> reasons = new ArrayList<>(engines.warnings());

@@ -86,7 +86,7 @@ final class EtcdAdoption {
           .addKeyValue("members", new TreeMap<>(restore.cluster().initialCluster()))
           .log("adopting a restored snapshot of etcd");
       AdoptionMark.write(directory);
-      var unused = restore.run(etcd.contents(), MemberRestore.JUMP);
+      var _ = restore.run(etcd.contents(), MemberRestore.JUMP);
     }
     return true;
   }

@@ -15,7 +15,7 @@ final class EtcdLogLines {
 
   /** Logs that a member has reached its peers and serves, as soon as it is ready. */
   static void whenReady(Node node) {
-    var unused = node.ready().thenRun(() -> ready(node));
+    var _ = node.ready().thenRun(() -> ready(node));
   }
 
   // Not at the first connection: scripts conclude from the line that the member was not removed.

@@ -79,7 +79,7 @@ final class ProcessEnd implements Supervisor.Host<Server> {
         throw new InterruptedException();
       }
       Server server = start.run(step);
-      boolean unused = started.complete(server);
+      var _ = started.complete(server);
       notifier.listening(server.node());
       return server;
     } finally {
@@ -109,7 +109,7 @@ final class ProcessEnd implements Supervisor.Host<Server> {
   /** Removes the hook after a failed start. The caller then chooses the exit code. */
   private void forgetSignals() {
     try {
-      boolean unused = Runtime.getRuntime().removeShutdownHook(hook);
+      var _ = Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
       // The JVM runs the hooks already.
       signalled = true;

@@ -236,12 +236,12 @@ final class SnapshotSaveCommand implements Callable<Integer> {
         }
       } else if (format == SnapshotFormat.ETCD && source.doubt().isEmpty()) {
         // The download checks the hash. A look at the contents would need a temporary file.
-        long unused = in.transferTo(to);
+        var _ = in.transferTo(to);
       } else {
         try (SnapshotFile sent =
             SnapshotFile.read(name, new CopyingStream(in, to), true, scratch)) {
           source.requireData(sent);
-          long unused = sent.verify();
+          var _ = sent.verify();
         }
       }
     }

@@ -29,7 +29,7 @@ final class Training {
     if (arguments[0].equals("certificates")) {
       KeyPairGenerator keys = KeyPairGenerator.getInstance("RSA");
       keys.initialize(2048); // as kubeadm does
-      var unused = TrialCertificates.create(Path.of(arguments[1]), "root", keys::generateKeyPair);
+      var _ = TrialCertificates.create(Path.of(arguments[1]), "root", keys::generateKeyPair);
     } else {
       useHttp(arguments[1]);
     }

@@ -91,7 +91,7 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite> extends Ser
     } finally {
       lock.unlock();
     }
-    var unused = response.whenComplete((done, failure) -> ready());
+    var _ = response.whenComplete((done, failure) -> ready());
     ready();
   }
 
@@ -103,7 +103,7 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite> extends Ser
       // Also after the end of the stream: requests count for as long as they are executed.
       while (!pending.isEmpty() && pending.element().isDone()) {
         allPending.decrementAndGet();
-        var unused = pending.remove().whenComplete(this::answer);
+        var _ = pending.remove().whenComplete(this::answer);
       }
       if (hasEnded()) {
         return;

@@ -131,7 +131,7 @@ final class CallAudit {
   /** Copy of a future that only the original completes. */
   static final class Uncancellable<R> extends CompletableFuture<R> {
     Uncancellable(CompletableFuture<R> original) {
-      var unused = original.thenApply(this::complete).exceptionally(this::completeExceptionally);
+      var _ = original.thenApply(this::complete).exceptionally(this::completeExceptionally);
     }
 
     @Override

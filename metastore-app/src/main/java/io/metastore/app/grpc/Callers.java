@@ -114,7 +114,7 @@ record Callers(
                 throw MetastoreException.of(ErrorCode.NOT_SUPPORTED_FOR_LEARNER);
               }
             });
-    var unused = admitted.whenComplete((done, failure) -> current.cancel(false));
+    var _ = admitted.whenComplete((done, failure) -> current.cancel(false));
     return admitted;
   }
 

@@ -108,7 +108,7 @@ public final class EtcdServices implements AutoCloseable {
     open = new CallMemoryLimit(memory, callers);
     Executor later =
         check -> {
-          var unused = timer.delay(SlowReaders.CHECK_INTERVAL).thenRun(check);
+          var _ = timer.delay(SlowReaders.CHECK_INTERVAL).thenRun(check);
         };
     var resources =
         new CallResources(

@@ -114,7 +114,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
                 admitted ->
                     methods.callers().identifyForStream(call.getAttributes(), headers, meter));
     work = identified;
-    var unused =
+    var _ =
         identified
             .thenAccept(caller -> open(caller, message))
             .whenComplete(
@@ -159,7 +159,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
       CompletableFuture<R> next = from.next(call::isReady);
       work = next.thenRun(() -> {}); // does not keep the response
       if (!next.isDone()) {
-        var unused =
+        var _ =
             next.whenComplete(
                 (message, failure) -> {
                   send(message, failure);
@@ -168,7 +168,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
         return;
       }
       // Completed already. This is a loop because a chain of callbacks would grow the stack.
-      var unused = next.whenComplete(this::send);
+      var _ = next.whenComplete(this::send);
     }
   }
 
@@ -237,7 +237,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
     } finally {
       lock.unlock();
     }
-    var unused = work.whenComplete((done, failure) -> input.close());
+    var _ = work.whenComplete((done, failure) -> input.close());
     responseMemory.close();
     meter.left();
     if (timed) {

@@ -204,7 +204,7 @@ final class UnaryMethod<Q extends MessageLite, R extends Message> extends Served
     signals.release();
     if (work != null && input.message().bytes() > 0) {
       // The read barrier and the queues of threads keep the request until its work is done.
-      var unused = work.whenComplete((result, failure) -> free());
+      var _ = work.whenComplete((result, failure) -> free());
     } else {
       free();
     }
@@ -223,7 +223,7 @@ final class UnaryMethod<Q extends MessageLite, R extends Message> extends Served
   private void closeResponse() {
     CompletableFuture<OpenResponse<R>> response = pending;
     if (response != null && (response.isDone() || !response.cancel(false))) {
-      var unused = response.thenAccept(OpenResponse::close);
+      var _ = response.thenAccept(OpenResponse::close);
     }
   }
 }

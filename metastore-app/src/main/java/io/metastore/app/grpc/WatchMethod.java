@@ -85,7 +85,7 @@ final class WatchMethod extends ServedCall<WatchRequest, WatchResponse>
       return;
     }
     // The stream requests the next message only after this one has its response.
-    var unused =
+    var _ =
         methods
             .callers()
             .admit(this, null)
@@ -106,7 +106,7 @@ final class WatchMethod extends ServedCall<WatchRequest, WatchResponse>
 
   /** The barrier waits for the request timeout, so an election ends no watch. */
   private void requestIfCurrent(WatchRequest progress) {
-    var unused =
+    var _ =
         methods
             .callers()
             .auth()
@@ -127,7 +127,7 @@ final class WatchMethod extends ServedCall<WatchRequest, WatchResponse>
   }
 
   private void create(WatchRequest message) {
-    var unused =
+    var _ =
         methods
             .callers()
             .identifyForStream(call.getAttributes(), headers, meter)

@@ -10,6 +10,6 @@ public final class Disconnection {
   /** Closes a connection at once, where HTTP/2 would first wait for the ends of its streams. */
   public static void close(Channel connection) {
     ChannelHandlerContext first = connection.pipeline().firstContext();
-    var unused = first == null ? connection.close() : first.close();
+    var _ = first == null ? connection.close() : first.close();
   }
 }

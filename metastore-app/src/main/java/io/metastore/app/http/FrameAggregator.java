@@ -48,9 +48,9 @@ final class FrameAggregator extends WebSocketFrameAggregator {
   }
 
   private static void refuse(ChannelHandlerContext ctx) {
-    var unused =
+    var _ =
         ctx.channel().writeAndFlush(new CloseWebSocketFrame(WebSocketCloseStatus.TRY_AGAIN_LATER));
-    unused = ctx.channel().close(); // at once, because the client may receive nothing
+    var _ = ctx.channel().close(); // at once, because the client may receive nothing
   }
 
   @Override

@@ -79,7 +79,7 @@ final class Http2Request implements Responder {
     } else if (whole) {
       serve();
     } else if (head.headers().contains(HttpHeaderNames.EXPECT, HttpHeaderValues.CONTINUE, true)) {
-      var unused = connection.writeHeaders(ctx, stream, status(HttpResponseStatus.CONTINUE), false);
+      var _ = connection.writeHeaders(ctx, stream, status(HttpResponseStatus.CONTINUE), false);
     }
   }
 

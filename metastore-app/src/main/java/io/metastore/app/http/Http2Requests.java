@@ -237,7 +237,7 @@ final class Http2Requests extends Http2FrameListenerDecorator {
       Runnable close =
           () -> {
             if (!(servesGrpc && hadCall)) {
-              var unused = channel.close(); // gRPC sends GOAWAY first
+              var _ = channel.close(); // gRPC sends GOAWAY first
             }
           };
       idleTimer =
@@ -293,7 +293,7 @@ final class Http2Requests extends Http2FrameListenerDecorator {
   /** Ends one stream. The other streams of the connection go on. */
   void reset(ChannelHandlerContext ctx, Http2Stream stream, Http2Error reason) {
     flushSoon();
-    var unused = http2.encoder().writeRstStream(ctx, stream.id(), reason.code(), ctx.newPromise());
+    var _ = http2.encoder().writeRstStream(ctx, stream.id(), reason.code(), ctx.newPromise());
     // Netty would keep the unsent response until the client has received the reset.
     stream.close();
   }

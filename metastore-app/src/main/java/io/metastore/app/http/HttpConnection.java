@@ -209,6 +209,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
   }
 
   private static void close(ChannelHandlerContext ctx) {
-    var unused = ctx.channel().close(); // the connection has ended even if this fails
+    var _ = ctx.channel().close(); // the connection has ended even if this fails
   }
 }

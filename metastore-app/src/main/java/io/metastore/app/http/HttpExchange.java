@@ -119,7 +119,7 @@ public final class HttpExchange {
 
   /** Sends a whole response when it is complete. If it fails, the client gets status 500. */
   public void reply(CompletionStage<HttpReply> pending) {
-    var unused =
+    var _ =
         pending.whenComplete((reply, failure) -> reply(reply == null ? failed(failure) : reply));
   }
 
@@ -172,7 +172,7 @@ public final class HttpExchange {
                         HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
                 complete(response, contentType);
                 more.forEach((name, value) -> response.headers().set(name, value));
-                var unused = responder.send(response);
+                var _ = responder.send(response);
               }
             });
     return new HttpStream(
@@ -225,7 +225,7 @@ public final class HttpExchange {
     }
     begun = true;
     // Nothing counts the body any more, and a client may leave thousands of responses unread.
-    var unused = call.takeBody();
+    var _ = call.takeBody();
     return !ended;
   }
 

@@ -40,6 +40,6 @@ final class SocketProgress extends ChannelOutboundHandlerAdapter {
             }
           }
         };
-    var unused = ctx.write(message, ctx.newProgressivePromise().addListener(observer));
+    var _ = ctx.write(message, ctx.newProgressivePromise().addListener(observer));
   }
 }

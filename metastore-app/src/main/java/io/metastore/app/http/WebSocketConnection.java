@@ -63,7 +63,7 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
       int messageBytesMax,
       HttpHeaders headers) {
     WebSocketConnection socket = new WebSocketConnection(exchange, new Reservation(input));
-    var unused =
+    var _ =
         new WebSocketServerHandshaker13("", protocol, false, messageBytesMax)
             .handshake(
                 pipeline.channel(),
@@ -156,6 +156,6 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
   /** Ends a connection whose client breaks the protocol or has reset it. */
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    var unused = ctx.close(); // the connection has ended even if this fails
+    var _ = ctx.close(); // the connection has ended even if this fails
   }
 }

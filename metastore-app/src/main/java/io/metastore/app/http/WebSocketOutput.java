@@ -44,7 +44,7 @@ final class WebSocketOutput implements HttpStream.Sender {
     if (first && !last && announcedBytes > 0) {
       // A message comes in pieces only above 64 KiB, and such a length has this form.
       ByteBuf header = context.alloc().buffer().writeByte(FINAL_TEXT_FRAME);
-      var unused = context.write(header.writeByte(LENGTH_IN_64_BITS).writeLong(announcedBytes));
+      var _ = context.write(header.writeByte(LENGTH_IN_64_BITS).writeLong(announcedBytes));
       unfinished = true;
     }
     announcedBytes = 0;

@@ -47,7 +47,7 @@ final class BackupMetrics {
 
   void failed() {
     failing = true;
-    long unused = failures.incrementAndGet();
+    var _ = failures.incrementAndGet();
   }
 
   private void register() {

@@ -47,7 +47,7 @@ record PluginProvider(StorageEngineProvider own, PluginContext context, Optional
 
   @Override
   public void restore(Path checkpoint, Path directory) {
-    var unused =
+    var _ =
         explained(
             () -> {
               own.restore(checkpoint, directory);

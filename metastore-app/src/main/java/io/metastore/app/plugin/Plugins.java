@@ -173,7 +173,7 @@ final class Plugins {
    */
   private static void registerDriver(String driver, ClassLoader loader) {
     try {
-      var unused = Class.forName(driver, true, loader);
+      var _ = Class.forName(driver, true, loader);
     } catch (ClassNotFoundException | LinkageError e) {
       // The engine may not need it.
       LogLine.warn(LoggerFactory.getLogger(Plugins.class))

@@ -103,7 +103,7 @@ final class BusySockets {
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
       bytes += message instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
-      var unused = ctx.write(message, promise);
+      var _ = ctx.write(message, promise);
     }
 
     @Override
@@ -127,7 +127,7 @@ final class BusySockets {
     @Override
     public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
       resume(ctx);
-      var unused = ctx.close(promise);
+      var _ = ctx.close(promise);
     }
   }
 }

@@ -171,7 +171,7 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
    */
   void awaitRequest(Channel connection) {
     undecided.add(connection);
-    var unused =
+    var _ =
         connection
             .eventLoop()
             .schedule(() -> dismiss(connection), REQUEST_WAIT.toMillis(), TimeUnit.MILLISECONDS);
@@ -209,7 +209,7 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     ctx.channel().config().setAutoRead(false);
-    var unused =
+    var _ =
         ctx.executor()
             .schedule(
                 () -> ctx.channel().config().setAutoRead(true),

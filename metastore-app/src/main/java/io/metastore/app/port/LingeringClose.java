@@ -29,7 +29,7 @@ final class LingeringClose extends ChannelDuplexHandler {
   @Override
   public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
     if (!(ctx.channel() instanceof DuplexChannel socket) || !socket.isActive()) {
-      var unused = ctx.close(promise);
+      var _ = ctx.close(promise);
       return;
     }
     socket.closeFuture().addListener(closed -> promise.trySuccess());
@@ -38,7 +38,7 @@ final class LingeringClose extends ChannelDuplexHandler {
       Runnable giveUp = () -> Disconnection.close(socket);
       Future<?> limit = ctx.executor().schedule(giveUp, WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
       socket.closeFuture().addListener(closed -> limit.cancel(false));
-      var unused = socket.shutdownOutput();
+      var _ = socket.shutdownOutput();
       // Netty closes the connection when it reads the end of the input.
       socket.config().setAutoRead(true);
     }

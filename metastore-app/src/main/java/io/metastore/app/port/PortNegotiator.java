@@ -162,7 +162,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
     /** Closes a connection whose TLS has failed. The reason is already in the log. */
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-      var unused = ctx.close();
+      var _ = ctx.close();
     }
 
     private void useHttp2(ChannelHandlerContext ctx) {

@@ -57,7 +57,7 @@ final class ReservedConnection extends Http2FrameListenerDecorator {
       boolean last) {
     gate.refused();
     long code = Http2Error.REFUSED_STREAM.code();
-    var unused = http2.encoder().writeRstStream(ctx, streamId, code, ctx.newPromise());
-    unused = ctx.channel().close(); // gRPC sends GOAWAY, and lets the running requests end
+    var _ = http2.encoder().writeRstStream(ctx, streamId, code, ctx.newPromise());
+    var _ = ctx.channel().close(); // gRPC sends GOAWAY, and lets the running requests end
   }
 }

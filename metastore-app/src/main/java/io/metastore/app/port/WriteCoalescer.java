@@ -38,7 +38,7 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
       }
     } else {
       passOn(ctx);
-      var unused = ctx.write(message, promise);
+      var _ = ctx.write(message, promise);
     }
   }
 
@@ -64,7 +64,7 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
       joint = ctx.alloc().ioBuffer(heldBytes);
     } catch (OutOfMemoryError e) {
       // First, because no later byte may follow the gap.
-      var unused = ctx.close();
+      var _ = ctx.close();
       fail(take(), e);
       return;
     }
@@ -73,7 +73,7 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
       joint.writeBytes(write.bytes(), write.bytes().readerIndex(), write.bytes().readableBytes());
       write.bytes().release();
     }
-    var unused = ctx.write(joint, ctx.newPromise().addListener(sent -> complete(writes, sent)));
+    var _ = ctx.write(joint, ctx.newPromise().addListener(sent -> complete(writes, sent)));
   }
 
   private List<Write> take() {

@@ -177,7 +177,7 @@ final class KeyWatch implements ServiceCall.QueueingReceiver<WatchResponse> {
   private void cancelIfRestored(long watchId) {
     RangeRequest read = RangeRequest.newBuilder().setKey(keys.key()).setCountOnly(true).build();
     WatchCancelRequest cancel = WatchCancelRequest.newBuilder().setWatchId(watchId).build();
-    var unused =
+    var _ =
         request
             .call(KVGrpc.getRangeMethod(), read)
             .whenComplete(

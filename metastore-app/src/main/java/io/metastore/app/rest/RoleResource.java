@@ -95,7 +95,7 @@ final class RoleResource {
     request.work(
         store -> {
           try {
-            var unused = store.call(RolesGrpc.getRoleSetOperationMethod(), change);
+            var _ = store.call(RolesGrpc.getRoleSetOperationMethod(), change);
             return HttpReply.empty(204);
           } catch (MetastoreException e) {
             throw RoleOperations.explained(e);

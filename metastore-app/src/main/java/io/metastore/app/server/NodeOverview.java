@@ -116,7 +116,7 @@ record NodeOverview(Node node) implements OverviewSource {
 
   /** Logs the members' releases if they differ. An upgrade restarts each member, so each logs. */
   void logMixedReleases(String name) {
-    var unused =
+    var _ =
         node.cluster()
             .memberList(MemberListRequest.getDefaultInstance(), ANSWER_MAX)
             .thenApply(

@@ -138,7 +138,7 @@ public final class Server implements AutoCloseable {
         if (config.cluster().initialCluster().size() == 1 && !node.isInstance()) {
           // Nobody else has acknowledged writes, so the member can have all of them before it
           // serves clients. In a larger cluster it may have to wait for the others.
-          boolean unused = node.awaitReady(REPLAY_MAX);
+          var _ = node.awaitReady(REPLAY_MAX);
         }
         Optional<InitialRoot> root =
             rootPassword.map(
@@ -231,12 +231,12 @@ public final class Server implements AutoCloseable {
         .addKeyValue("heap-mib", memory.describe(MemoryShare.Area.HEAP))
         .addKeyValue("network-mib", memory.describe(MemoryShare.Area.NETWORK))
         .log("sizes of queues, caches and buffers");
-    var unusedRefusal = rootExists.whenComplete((done, failure) -> refuse(failure));
+    var _ = rootExists.whenComplete((done, failure) -> refuse(failure));
     CompletableFuture<Void> ready = node.ready().thenCompose(current -> rootExists);
     if (!ready.isDone()) {
       log(config, "listening for clients, waiting for the cluster");
     }
-    var unused =
+    var _ =
         ready
             .thenRun(() -> warnOfWebPages(config))
             .thenRun(

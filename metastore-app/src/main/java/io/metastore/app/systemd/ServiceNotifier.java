@@ -99,7 +99,7 @@ public final class ServiceNotifier implements AutoCloseable {
   /** Reports the state of a node from now on. Its ports for clients must be open. */
   public void listening(Node started) {
     node = started;
-    var unused =
+    var _ =
         started
             .ready()
             .thenRun(
@@ -117,7 +117,7 @@ public final class ServiceNotifier implements AutoCloseable {
   private void run() throws InterruptedException {
     while (true) {
       report(System.nanoTime());
-      boolean unused = changes.tryAcquire(interval.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = changes.tryAcquire(interval.toNanos(), TimeUnit.NANOSECONDS);
     }
   }
 

@@ -161,7 +161,7 @@ final class LoginLimitsTest {
   void rightPasswordsAndOtherFailuresDoNotCount() throws Exception {
     for (int i = 0; i < 2 * MAX; i++) {
       assertTrue(begin("root", "10.0.0.1").verify(hash, () -> true));
-      var unused = begin("alice", "10.0.0.1");
+      var _ = begin("alice", "10.0.0.1");
     }
   }
 

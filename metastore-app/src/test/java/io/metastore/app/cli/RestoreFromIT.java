@@ -129,7 +129,7 @@ final class RestoreFromIT {
           NettyChannelBuilder.forAddress(node.address()).usePlaintext().build();
       try {
         var quota = QuotaSetRequest.newBuilder().setPrefix(ByteString.copyFromUtf8(prefix));
-        var unused = QuotasGrpc.newBlockingStub(channel).set(quota.setKeysMax(keys).build());
+        var _ = QuotasGrpc.newBlockingStub(channel).set(quota.setKeysMax(keys).build());
       } finally {
         channel.shutdownNow();
       }
@@ -268,7 +268,7 @@ final class RestoreFromIT {
     Map<String, String> settings = new HashMap<>();
     settings.put("listen-peer-urls", "http://127.0.0.1:" + FreePorts.next());
     settings.put("initial-cluster-token", "side");
-    var unused = new Member("side", "memory", settings);
+    var _ = new Member("side", "memory", settings);
     members.removeLast().stop();
     settings.putAll(archiveSettings());
     main.awaitArchived(main.store.put("/a/1", "main").revision());

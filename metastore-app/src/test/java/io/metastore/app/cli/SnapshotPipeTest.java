@@ -170,7 +170,7 @@ final class SnapshotPipeTest {
             BackupException.class,
             () -> {
               try (SnapshotFile snapshot = SnapshotFile.read("cut", cut, true, scratch)) {
-                long unused = snapshot.verify();
+                var _ = snapshot.verify();
               }
             },
             "at " + length);

@@ -150,7 +150,7 @@ final class ClientLoad {
         Action action = action(random, client + "#" + i, last.getOrDefault(key, Optional.empty()));
         HistoryRecorder.Running running = history.begin(client, key, action);
         Outcome outcome = judged(client, member.run(key, action));
-        var unused = running.end(outcome);
+        var _ = running.end(outcome);
         if (outcome.isAcknowledged()) {
           count.incrementAndGet();
           remember(last, key, action, outcome);

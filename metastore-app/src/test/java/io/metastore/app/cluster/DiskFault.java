@@ -78,7 +78,7 @@ enum DiskFault implements FaultRun.Trouble {
         member + " ends",
         () -> {
           renewal.run();
-          var unused = cluster.client(others.getFirst()).run("ballast", new Action.Put(ballast));
+          var _ = cluster.client(others.getFirst()).run("ballast", new Action.Put(ballast));
           return !cluster.process(member).isAlive();
         });
     assertNotEquals(0, cluster.process(member).exitCode());

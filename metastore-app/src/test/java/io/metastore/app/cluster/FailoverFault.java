@@ -66,7 +66,7 @@ record FailoverFault(Kind kind, boolean leader, boolean timed) implements FaultR
       case CUT_OFF -> cluster.network().setFaultAround(member, new LinkFault.Silence());
       case RESTARTING -> {
         cluster.process(member).terminate();
-        int unused = cluster.process(member).exitCode();
+        var _ = cluster.process(member).exitCode();
         cluster.launch(member);
       }
     }

@@ -117,7 +117,7 @@ final class FaultRun {
     revisionBefore = revision(cluster.leader());
     ClientLoad load = ClientLoad.start(cluster, trouble::client, name, random);
     if (!cluster.hasReplica()) {
-      var unused = run(what, trouble, ReplicaFault.UNHARMED, load, recipes);
+      var _ = run(what, trouble, ReplicaFault.UNHARMED, load, recipes);
       return load.operations();
     }
     MemberClient replica = cluster.client(ProcessCluster.REPLICA);
@@ -156,7 +156,7 @@ final class FaultRun {
         recipes.end();
       }
     } catch (Exception | Error e) {
-      var unused = load.stop();
+      var _ = load.stop();
       locks.stop();
       throw new AssertionError(what + ": " + e.getMessage(), e);
     }
@@ -237,7 +237,7 @@ final class FaultRun {
     Set<HashKVResponse> hashes = new HashSet<>();
     for (String name : members) {
       // After a linearizable read, the member has the revision.
-      long unused = revision(name);
+      var _ = revision(name);
       hashes.add(Await.answer("the hash of " + name, () -> cluster.client(name).hash(revision)));
     }
     assertEquals(1, hashes.size(), () -> "after " + what + ": " + hashes);

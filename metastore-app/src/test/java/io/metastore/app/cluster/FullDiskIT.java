@@ -129,7 +129,7 @@ final class FullDiskIT {
     DeleteRangeResponse deleted =
         kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(first).setRangeEnd(KEYS_END).build());
     assertEquals(puts - 1, deleted.getDeleted());
-    var unused =
+    var _ =
         kv.compact(
             CompactionRequest.newBuilder().setRevision(deleted.getHeader().getRevision()).build());
     PutRequest small = PutRequest.newBuilder().setKey(first).build();
@@ -169,7 +169,7 @@ final class FullDiskIT {
 
   private static Status status(Supplier<?> call) {
     try {
-      var unused = call.get();
+      var _ = call.get();
       return Status.OK;
     } catch (StatusRuntimeException e) {
       return e.getStatus();

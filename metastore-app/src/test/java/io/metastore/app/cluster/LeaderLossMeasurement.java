@@ -53,7 +53,7 @@ final class LeaderLossMeasurement {
         if (signal.equals("STOP")) {
           cluster.signal(leader, "CONT");
         } else {
-          int unused = cluster.process(leader).exitCode();
+          var _ = cluster.process(leader).exitCode();
           cluster.launch(leader);
         }
         cluster.awaitServing();

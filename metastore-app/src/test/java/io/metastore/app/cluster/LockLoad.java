@@ -75,7 +75,7 @@ final class LockLoad {
         starts.giveWay();
         long lease = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
         try {
-          var unused =
+          var _ =
               client
                   .leases()
                   .leaseGrant(
@@ -98,7 +98,7 @@ final class LockLoad {
   private void callImpatiently(long lease) {
     ThreadLocalRandom random = ThreadLocalRandom.current();
     try {
-      var unused =
+      var _ =
           clients
               .get(random.nextInt(clients.size()))
               .locks()
@@ -142,7 +142,7 @@ final class LockLoad {
                 LockRequest.newBuilder().setName(MemberClient.bytes(name)).setLease(lease).build());
     if (keep(
         client, lease, new Grant(lock.getKey().toStringUtf8(), lock.getHeader().getRevision()))) {
-      var unused = client.locks().unlock(UnlockRequest.newBuilder().setKey(lock.getKey()).build());
+      var _ = client.locks().unlock(UnlockRequest.newBuilder().setKey(lock.getKey()).build());
     }
   }
 
@@ -154,7 +154,7 @@ final class LockLoad {
     ProclaimRequest proclaim = ProclaimRequest.newBuilder().setLeader(leader).build();
     long revision = client.elections().proclaim(proclaim).getHeader().getRevision();
     if (keep(client, lease, new Grant(leader.getKey().toStringUtf8(), revision))) {
-      var unused = client.elections().resign(ResignRequest.newBuilder().setLeader(leader).build());
+      var _ = client.elections().resign(ResignRequest.newBuilder().setLeader(leader).build());
     }
   }
 
@@ -163,8 +163,7 @@ final class LockLoad {
     boolean revoked = false;
     while (!revoked) {
       try {
-        var unused =
-            client.leases().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
+        var _ = client.leases().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
         revoked = true;
       } catch (StatusRuntimeException e) {
         revoked = String.valueOf(e.getStatus().getDescription()).contains("lease not found");

@@ -130,7 +130,7 @@ final class MemberClient implements AutoCloseable {
 
   /** Compacts the history up to a revision. */
   void compact(long revision) {
-    var unused =
+    var _ =
         KVGrpc.newBlockingStub(channel)
             .withDeadlineAfter(20 * DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
             .compact(
@@ -165,7 +165,7 @@ final class MemberClient implements AutoCloseable {
     try {
       return switch (action) {
         case Action.Put put -> {
-          var unused = kv().put(put(key, put.value()));
+          var _ = kv().put(put(key, put.value()));
           yield new Outcome.Written();
         }
         case Action.Get get -> new Outcome.Read(value(key));
@@ -303,8 +303,7 @@ final class MemberClient implements AutoCloseable {
   /** Requests a leadership transfer, which the leader may refuse. */
   void moveLeader(long target) {
     try {
-      var unused =
-          maintenance().moveLeader(MoveLeaderRequest.newBuilder().setTargetID(target).build());
+      var _ = maintenance().moveLeader(MoveLeaderRequest.newBuilder().setTargetID(target).build());
     } catch (StatusRuntimeException e) {
       System.out.println("leadership not moved: " + e.getStatus());
     }

@@ -57,7 +57,7 @@ final class Membership {
   }
 
   private void request(String through, String url) {
-    var unused =
+    var _ =
         cluster
             .client(through)
             .members()

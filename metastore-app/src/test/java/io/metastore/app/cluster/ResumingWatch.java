@@ -40,7 +40,7 @@ final class ResumingWatch implements AutoCloseable {
   /** Starts to watch the keys with a prefix from a revision on. */
   static ResumingWatch start(MemberClient client, String prefix, long from) {
     ResumingWatch watch = new ResumingWatch(client, prefix, from);
-    var unused = TestThread.start(watch.streams.wrap(watch::keepOpen));
+    var _ = TestThread.start(watch.streams.wrap(watch::keepOpen));
     return watch;
   }
 

@@ -105,8 +105,7 @@ final class GatewayCall extends ClientCall<Message, Message> {
                   opened(connected.channel());
                 }
               } else if (!ended.get()) {
-                var unused =
-                    gateway.loop().schedule(this::connect, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = gateway.loop().schedule(this::connect, RETRY_MILLIS, TimeUnit.MILLISECONDS);
               }
             });
   }
@@ -123,7 +122,7 @@ final class GatewayCall extends ClientCall<Message, Message> {
 
   private void opened(Channel connection) {
     if (!open.trySuccess(connection)) {
-      var unused = connection.close(); // the call was cancelled meanwhile
+      var _ = connection.close(); // the call was cancelled meanwhile
     }
   }
 
@@ -133,7 +132,7 @@ final class GatewayCall extends ClientCall<Message, Message> {
     open.addListener(
         opened -> {
           if (opened.isSuccess()) {
-            var unused = open.getNow().writeAndFlush(stream ? frame(json) : post(json));
+            var _ = open.getNow().writeAndFlush(stream ? frame(json) : post(json));
           }
         });
   }
@@ -209,7 +208,7 @@ final class GatewayCall extends ClientCall<Message, Message> {
     if (ended.compareAndSet(false, true)) {
       open.tryFailure(status.asException());
       if (open.isSuccess()) {
-        var unused = open.getNow().close();
+        var _ = open.getNow().close();
       }
       executor.execute(() -> listener.onClose(status, new Metadata()));
     }

@@ -66,7 +66,7 @@ record Client(Cluster cluster, Member member, ManagedChannel channel, String use
 
   /** Sends a request that fails with the given error if an earlier attempt has succeeded. */
   <Q> void ensure(MethodDescriptor<Q, ?> method, Q request, ErrorCode repeated) throws Exception {
-    var unused = failsWith(method, request, repeated);
+    var _ = failsWith(method, request, repeated);
   }
 
   /** Returns true if a request fails with the given error, and false if it succeeds. */

@@ -212,7 +212,7 @@ final class Member implements AutoCloseable {
   public void close() {
     channel.shutdownNow();
     process.close();
-    var unused = thread.shutdownGracefully();
+    var _ = thread.shutdownGracefully();
   }
 
   @Override

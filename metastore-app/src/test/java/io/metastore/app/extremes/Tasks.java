@@ -51,7 +51,7 @@ final class Tasks {
       CompletionService<R> finished = new ExecutorCompletionService<>(threads);
       CountDownLatch released = new CountDownLatch(1);
       for (I item : items) {
-        var unused =
+        var _ =
             finished.submit(
                 () -> {
                   released.await();

@@ -115,8 +115,8 @@ final class AuthOverNodeTest {
 
   private String enable(long storeRevision) {
     AuthGrpc.AuthBlockingStub auth = auth();
-    var unused = auth.userAdd(user("root", "secret"));
-    unused = auth.userAdd(user("alice", "pa"));
+    var _ = auth.userAdd(user("root", "secret"));
+    var _ = auth.userAdd(user("alice", "pa"));
     assertTrue(auth.userGrantRole(roleOf("root", "root")).hasHeader());
     var added = auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("r").build());
     assertTrue(auth.userGrantRole(roleOf("alice", "r")).hasHeader());

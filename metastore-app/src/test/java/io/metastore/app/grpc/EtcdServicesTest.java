@@ -174,7 +174,7 @@ final class EtcdServicesTest {
     Context.CancellableContext context = Context.current().withCancellation();
     context.run(
         () -> {
-          var unused =
+          var _ =
               MaintenanceGrpc.newBlockingStub(server.channel())
                   .snapshot(SnapshotRequest.getDefaultInstance());
         });

@@ -186,8 +186,7 @@ final class LeaseServiceTest {
   /** Returns the number of held calls, after the server has had time to read more than some. */
   private int heldAtLeast(int count, ManagedChannel channel) {
     Await.until(count + " calls are held", () -> server.node().store().held() >= count);
-    var unused =
-        MaintenanceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance());
+    var _ = MaintenanceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance());
     return server.node().store().held();
   }
 

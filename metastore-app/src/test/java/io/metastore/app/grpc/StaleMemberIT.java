@@ -165,7 +165,7 @@ final class StaleMemberIT {
 
   @Test
   void aNewMemberThatHasNoEntriesServesOnlyItsStatus() throws Exception {
-    var unused = startFirstOpen();
+    var _ = startFirstOpen();
     // The new member listens on another port, so the leader's entries never arrive.
     String advertised = url(FreePorts.next());
     MemberAddRequest add = MemberAddRequest.newBuilder().addPeerURLs(advertised).build();

@@ -273,7 +273,7 @@ class UnreadResponsesTest {
   }
 
   private boolean isStuck(ReplyReader reader) {
-    var unused = reader.isStuck();
+    var _ = reader.isStuck();
     channel.runPendingTasks();
     return reader.isStuck();
   }

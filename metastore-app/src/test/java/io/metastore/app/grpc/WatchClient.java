@@ -28,7 +28,7 @@ final class WatchClient
 
   static WatchClient open(WatchGrpc.WatchStub stub) {
     WatchClient client = new WatchClient();
-    var unused = stub.watch(client);
+    var _ = stub.watch(client);
     return client;
   }
 

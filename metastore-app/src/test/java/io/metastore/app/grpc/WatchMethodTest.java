@@ -103,8 +103,7 @@ final class WatchMethodTest {
       assertEquals(ErrorCode.CORRUPT.text(), client.awaitStatus().getDescription());
     }
     // The event loop of the connection answers this after it has completed the first call.
-    var unused =
-        MaintenanceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance());
+    var _ = MaintenanceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance());
 
     server.server().close();
 

@@ -70,7 +70,7 @@ final class WatchOverNodeTest {
   }
 
   private static void put(KVGrpc.KVBlockingStub kv, String key, String value) {
-    var unused =
+    var _ =
         kv.put(
             PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(key))

@@ -184,7 +184,7 @@ final class HttpConnectionTest {
             });
     send(channel, "GET /x" + HEAD + "\r\n");
     received(channel);
-    var unused = channel.close();
+    var _ = channel.close();
     channel.runPendingTasks();
     assertEquals(List.of(false), ends);
     streams.getFirst().write(bytes("one"));

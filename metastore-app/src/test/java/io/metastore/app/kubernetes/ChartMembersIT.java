@@ -193,7 +193,7 @@ final class ChartMembersIT {
     release.awaitAll("readinessProbe");
     try (Metastore voter = asRoot(release.pod(0));
         Metastore reader = asRoot(pod)) {
-      var unused = Await.answer("a put", () -> voter.put("key", value));
+      var _ = Await.answer("a put", () -> voter.put("key", value));
       assertEquals(value, Await.answer("a get", () -> reader.get("key")).orElseThrow().valueText());
     }
   }
@@ -269,7 +269,7 @@ final class ChartMembersIT {
 
   private static void assertReplicasRead(ChartProcesses release, String value) {
     release.awaitAll("readinessProbe");
-    var unused = Await.answer("a put", () -> release.clients().getFirst().put("key", value));
+    var _ = Await.answer("a put", () -> release.clients().getFirst().put("key", value));
     for (int ordinal = 0; ordinal < 2; ordinal++) {
       Metastore replica = release.connect(release.replica(ordinal));
       assertEquals(

@@ -68,7 +68,7 @@ final class ChartProcesses implements AutoCloseable {
     Stream<String> names =
         Stream.of("*." + domain(), "*.metastore-replicas-peers." + NAMESPACE + ".svc." + DOMAIN);
     String[] hosts = Stream.concat(names, addresses).toArray(String[]::new);
-    var unused = new Authority(secret, "ca").member("tls", hosts);
+    var _ = new Authority(secret, "ca").member("tls", hosts);
   }
 
   /** Renders the chart with further values, and changes no pod. */

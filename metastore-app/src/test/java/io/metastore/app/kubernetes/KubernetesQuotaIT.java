@@ -45,7 +45,7 @@ final class KubernetesQuotaIT {
         ManagedChannelBuilder.forAddress("127.0.0.1", node.port()).usePlaintext().build();
     try {
       var quota = QuotaSetRequest.newBuilder().setPrefix(ByteString.copyFromUtf8(PREFIX));
-      var unused = QuotasGrpc.newBlockingStub(channel).set(quota.setBytesMax(bytesMax).build());
+      var _ = QuotasGrpc.newBlockingStub(channel).set(quota.setBytesMax(bytesMax).build());
     } finally {
       channel.shutdownNow();
     }

@@ -159,7 +159,7 @@ final class Pod implements AutoCloseable {
   /** Sends SIGTERM, and waits until the container has ended. */
   void stop() throws InterruptedException {
     process.destroy();
-    int unused = exitCode();
+    var _ = exitCode();
   }
 
   /** Returns the output of all starts. */

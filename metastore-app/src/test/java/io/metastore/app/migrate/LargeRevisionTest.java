@@ -56,14 +56,14 @@ final class LargeRevisionTest {
                 return response;
               })) {
         KVGrpc.KVBlockingStub keys = KVGrpc.newBlockingStub(direct).withWaitForReady();
-        var unusedFirst = keys.put(PutRequest.newBuilder().setKey(FIRST_KEY).build());
+        var _ = keys.put(PutRequest.newBuilder().setKey(FIRST_KEY).build());
         verify(proxy.port(), target.port());
         // The puts and the delete each have more bytes than may wait in the watch.
         for (int i = 0; i < 50; i++) {
           ByteString key = ByteString.copyFromUtf8(i + "k".repeat(100_000));
-          var unusedPut = keys.put(PutRequest.newBuilder().setKey(key).build());
+          var _ = keys.put(PutRequest.newBuilder().setKey(key).build());
         }
-        var unusedAll =
+        var _ =
             keys.deleteRange(
                 DeleteRangeRequest.newBuilder().setKey(FIRST_KEY).setRangeEnd(FIRST_KEY).build());
 

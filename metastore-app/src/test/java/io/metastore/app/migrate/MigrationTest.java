@@ -147,7 +147,7 @@ final class MigrationTest {
     for (String key : List.of("x", "y", "z")) {
       txn.addSuccess(RequestOp.newBuilder().setRequestPut(put(key, bytes)));
     }
-    var unused = KVGrpc.newBlockingStub(old).txn(txn.build());
+    var _ = KVGrpc.newBlockingStub(old).txn(txn.build());
   }
 
   @Test
@@ -158,8 +158,7 @@ final class MigrationTest {
         LeaseGrpc.newBlockingStub(old)
             .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(100).build())
             .getID();
-    var unused =
-        KVGrpc.newBlockingStub(old).put(put("leased", 5).toBuilder().setLease(lease).build());
+    var _ = KVGrpc.newBlockingStub(old).put(put("leased", 5).toBuilder().setLease(lease).build());
     putTogether(400_000);
     assertEquals(
         Status.Code.FAILED_PRECONDITION,
@@ -269,7 +268,7 @@ final class MigrationTest {
   }
 
   private void compactSource(long revision) {
-    var unused =
+    var _ =
         KVGrpc.newBlockingStub(old)
             .compact(CompactionRequest.newBuilder().setRevision(revision).build());
   }
@@ -317,7 +316,7 @@ final class MigrationTest {
     grant();
     long revoked = grant();
     assertTrue(isEqual(), steps::toString);
-    var unused =
+    var _ =
         LeaseGrpc.newBlockingStub(old)
             .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(revoked).build());
     long granted = grant();
@@ -334,7 +333,7 @@ final class MigrationTest {
   void aTargetWithUsersIsRefusedWithTheRemedy() {
     put(old, "a");
     var root = AuthUserAddRequest.newBuilder().setName("root").setPassword("secret");
-    var unused = AuthGrpc.newBlockingStub(copy).withWaitForReady().userAdd(root.build());
+    var _ = AuthGrpc.newBlockingStub(copy).withWaitForReady().userAdd(root.build());
 
     String refusal = assertThrows(MigrationException.class, this::isEqual).toString();
 
@@ -354,12 +353,12 @@ final class MigrationTest {
 
   private void closeSource() {
     AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(old);
-    var unusedUser =
+    var _ =
         auth.userAdd(AuthUserAddRequest.newBuilder().setName("root").setPassword("secret").build());
-    var unusedRole =
+    var _ =
         auth.userGrantRole(
             AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
-    var unusedSwitch = auth.authEnable(AuthEnableRequest.getDefaultInstance());
+    var _ = auth.authEnable(AuthEnableRequest.getDefaultInstance());
   }
 
   private boolean isTargetClosed() {

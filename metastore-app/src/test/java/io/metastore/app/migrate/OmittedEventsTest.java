@@ -155,7 +155,7 @@ final class OmittedEventsTest {
   }
 
   private void compact(long revision) {
-    var unused =
+    var _ =
         KVGrpc.newBlockingStub(old())
             .compact(
                 CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());

@@ -83,9 +83,9 @@ final class TracesIT {
         NettyChannelBuilder.forAddress("127.0.0.1", server.clientPort()).usePlaintext().build();
     try {
       ByteString secret = ByteString.copyFromUtf8("top-secret");
-      var unusedRead =
+      var _ =
           KVGrpc.newBlockingStub(channel).range(RangeRequest.newBuilder().setKey(secret).build());
-      var unusedPut =
+      var _ =
           KVGrpc.newBlockingStub(channel)
               .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(traced))
               .put(PutRequest.newBuilder().setKey(secret).setValue(secret).build());

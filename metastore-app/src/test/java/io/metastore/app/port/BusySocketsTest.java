@@ -68,7 +68,7 @@ final class BusySocketsTest {
     byte[] much = new byte[BusySockets.WRITE_BYTES_MAX];
     Runnable write =
         () -> {
-          var unused = channel.writeAndFlush(Unpooled.wrappedBuffer(much));
+          var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(much));
         };
     for (Runnable step : List.of(write, write, busy::serve, write, write, channel::finish)) {
       step.run();

@@ -18,7 +18,7 @@ final class ClientLoopTest {
 
   @AfterEach
   void stop() {
-    var unused = group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    var _ = group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     Await.until("the loop has ended", group::isTerminated);
   }
 

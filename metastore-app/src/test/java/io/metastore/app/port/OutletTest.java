@@ -77,7 +77,7 @@ final class OutletTest {
     send(frame(Http2Bytes.HEADERS, Http2Bytes.END_HEADERS, 1, Http2Bytes.headers("/a/b")));
     send(frame(Http2Bytes.HEADERS, Http2Bytes.END_HEADERS, 3, Http2Bytes.headers("/a/b")));
     ChannelHandlerContext ctx = channel.pipeline().context(grpc);
-    var unused = grpc.encoder().writeData(ctx, 1, response, 0, false, ctx.newPromise());
+    var _ = grpc.encoder().writeData(ctx, 1, response, 0, false, ctx.newPromise());
     channel.flush();
   }
 

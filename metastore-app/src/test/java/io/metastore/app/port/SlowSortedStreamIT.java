@@ -52,7 +52,7 @@ final class SlowSortedStreamIT {
       var put = PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[VALUE_BYTES]));
       for (int i = 0; i < KEYS; i++) {
         put.setKey(ByteString.copyFromUtf8("a" + i));
-        var unused = KVGrpc.newBlockingStub(channel).put(put.build());
+        var _ = KVGrpc.newBlockingStub(channel).put(put.build());
       }
     } finally {
       channel.shutdownNow();

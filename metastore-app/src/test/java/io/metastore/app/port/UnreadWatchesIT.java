@@ -66,7 +66,7 @@ final class UnreadWatchesIT {
   private void putAndWatch() throws Exception {
     var events = watch(other);
     for (int version = 1; version <= PUTS; version++) {
-      var unused = KVGrpc.newBlockingStub(other).put(PutRequest.newBuilder().setKey(KEY).build());
+      var _ = KVGrpc.newBlockingStub(other).put(PutRequest.newBuilder().setKey(KEY).build());
       assertEquals(version, events.read(1, TimeUnit.MINUTES).getEvents(0).getKv().getVersion());
     }
   }

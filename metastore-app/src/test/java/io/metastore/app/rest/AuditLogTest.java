@@ -99,7 +99,7 @@ final class AuditLogTest {
   }
 
   private void txn(String text) throws IOException {
-    var unused = KVGrpc.newBlockingStub(channel).txn(TextFormat.parse(text, TxnRequest.class));
+    var _ = KVGrpc.newBlockingStub(channel).txn(TextFormat.parse(text, TxnRequest.class));
   }
 
   private static String put(String branch, String key) {

@@ -20,7 +20,7 @@ final class WorkersTest {
         ProblemException.class,
         () -> {
           for (int i = 0; i < 40; i++) {
-            var unused = workers.start(new Flow("pool", i), () -> "pool");
+            var _ = workers.start(new Flow("pool", i), () -> "pool");
           }
         });
     var other = workers.start(new Flow("other", 0), () -> "served");

@@ -60,7 +60,7 @@ final class RandomWriter implements Runnable {
   private void write() {
     if (random.nextInt(6) == 0) {
       // A range: its keys are deleted in one revision, in their order.
-      var unused =
+      var _ =
           kv.deleteRange(
               DeleteRangeRequest.newBuilder()
                   .setKey(Wire.bytes(key()))

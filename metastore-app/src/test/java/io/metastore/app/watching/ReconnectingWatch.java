@@ -80,7 +80,7 @@ final class ReconnectingWatch implements Runnable {
   /** Watches on one stream until it breaks or all events have arrived. */
   private Part stream(long from) throws InterruptedException {
     Stream stream = new Stream();
-    var unused = stub.watch(stream);
+    var _ = stub.watch(stream);
     List<Response> responses = new ArrayList<>();
     try {
       stream.send(WatchRequest.newBuilder().setCreateRequest(request(from)).build());

@@ -196,7 +196,7 @@ public final class PeerLocator {
       TaskScope.pause(pause.toNanos());
       if (missed.getAsBoolean()) {
         PeerRequest question = question("").addAllPeerUrls(ownUrls()).build();
-        var unused = survey(question, timeout, /* further= */ true);
+        var _ = survey(question, timeout, /* further= */ true);
         pause = Collections.min(List.of(pause.plus(interval), PAUSE_MAX));
       } else {
         pause = interval;

@@ -105,7 +105,7 @@ public record PeerUrlUpdate(
     }
     MemberUpdateRequest.Builder update = MemberUpdateRequest.newBuilder().setID(self);
     wanted.forEach(url -> update.addPeerURLs(url.toString()));
-    var unused = cluster.memberUpdate(update.build(), CALL_MAX).get();
+    var _ = cluster.memberUpdate(update.build(), CALL_MAX).get();
     LogLine.info(LOG)
         .asEvent()
         .addKeyValue("name", options.name())

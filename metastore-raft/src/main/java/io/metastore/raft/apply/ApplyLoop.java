@@ -87,7 +87,7 @@ public final class ApplyLoop implements AutoCloseable {
   /** Takes the commits of a log from now on. Call this once. */
   public void follow(CommittedLog source) {
     log = source;
-    var unused = ended.thenRun(source::end);
+    var _ = ended.thenRun(source::end);
     wake();
   }
 

@@ -112,7 +112,7 @@ public final class Flusher {
   }
 
   private void advance(StoreState state) {
-    var unused =
+    var _ =
         flushed.accumulateAndGet(
             state,
             (before, reached) -> reached.appliedIndex() > before.appliedIndex() ? reached : before);
@@ -168,7 +168,7 @@ public final class Flusher {
       intervalBytes.set(0);
       flush();
       purge.accept(flushed.get().appliedIndex());
-      var unused = overdue.tryAcquire(pace.pauseNanos(lastFlushNanos), TimeUnit.NANOSECONDS);
+      var _ = overdue.tryAcquire(pace.pauseNanos(lastFlushNanos), TimeUnit.NANOSECONDS);
     }
   }
 

@@ -85,7 +85,7 @@ public final class ReplaceableEngine implements BlobFileEngine {
       implements StorageView, DamageListener {
     @Override
     public void damaged(StorageException damage, Consumer<StorageView> read) {
-      var unused = shared.failed(damage, read);
+      var _ = shared.failed(damage, read);
     }
 
     @Override

@@ -196,8 +196,7 @@ final class ArchiveSnapshots implements SnapshotLayout {
             .min()
             .orElse(0);
     long failingMillis = Math.clamp(ageMillis, 0, alarm.failingFor().toMillis());
-    int unused =
-        SeriesRetention.removeOld(archive, one, plan.retention().minusMillis(failingMillis));
+    var _ = SeriesRetention.removeOld(archive, one, plan.retention().minusMillis(failingMillis));
     requireNoColdBase(one, plan.retention());
   }
 
@@ -217,7 +216,7 @@ final class ArchiveSnapshots implements SnapshotLayout {
       return;
     }
     try {
-      var unused = BackupFile.open(files.snapshots().get(1).path());
+      var _ = BackupFile.open(files.snapshots().get(1).path());
     } catch (ColdFileException e) {
       throw new BackupException(
           e.getMessage() + "; older files stay until then, so end the rule that moves files there",

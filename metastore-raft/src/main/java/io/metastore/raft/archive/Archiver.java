@@ -241,7 +241,7 @@ public final class Archiver {
     try {
       boolean last;
       do {
-        boolean unused = wake.tryAcquire(LOOK_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = wake.tryAcquire(LOOK_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
         last = closing;
         lookSince = System.nanoTime();
         look(last);
@@ -256,7 +256,7 @@ public final class Archiver {
   /** Gives the entries that arrive during a long look their times, and places for parts to end. */
   private void observeDuringLook() {
     if (lookSince != null) {
-      var unused = times.observe();
+      var _ = times.observe();
     }
   }
 

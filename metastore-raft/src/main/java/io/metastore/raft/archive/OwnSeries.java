@@ -145,7 +145,7 @@ final class OwnSeries {
       // Claim now, as this look may be the last. A leader that only lacks entries may be deposed.
       if (log.asFollower().isForkedBy(promises, end, written)) {
         looks = 2 * LOOKS_MAX;
-        var unused = open(state, now);
+        var _ = open(state, now);
       }
       throw new IOException("a copy of this cluster writes " + writer.series().folder() + " too");
     }

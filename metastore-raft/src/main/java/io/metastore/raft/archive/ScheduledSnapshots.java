@@ -143,7 +143,7 @@ public final class ScheduledSnapshots {
   /** Finds the files that an earlier process or leader could not delete, and has reported. */
   private void resumeRemoval(Instant now) throws InterruptedException {
     try {
-      var unused = linearizableRead.apply(retry).get();
+      var _ = linearizableRead.apply(retry).get();
       removeOld(now);
     } catch (ExecutionException notCurrent) {
       // A stale store must not decide what is old. The next look tries again.
@@ -227,7 +227,7 @@ public final class ScheduledSnapshots {
     Instant since = waitingSince == null ? begun : waitingSince;
     waitingSince = null;
     try {
-      var unused = linearizableRead.apply(RETRY_MAX).get();
+      var _ = linearizableRead.apply(RETRY_MAX).get();
       return true;
     } catch (ExecutionException e) {
       Instant now = clock.instant();

@@ -145,7 +145,7 @@ record SnapshotFolder(Location directory, String member, Predicate<BackupHeader>
     Comparator<Saved> newestFirst = Comparator.comparing(Saved::time).reversed();
     for (Saved old : files(ENDING).stream().sorted(newestFirst).skip(count).toList()) {
       try {
-        var unused = BackupFile.open(old.file());
+        var _ = BackupFile.open(old.file());
       } catch (BackupException | NoSuchFileException e) {
         LOG.debug("an old snapshot is damaged, or has just gone", e);
       } catch (IOException e) {

@@ -114,7 +114,7 @@ final class ArchiveRecovery {
     if (Files.exists(reminder)) {
       Location note = archive.resolve(".stops").resolve(SealedFile.readText(reminder));
       // Unlike a deletion, a listing fails if the archive's disk is not mounted.
-      var unused = TimedCall.run(archive, EpochFiles.CALL_MAX, archive::list);
+      var _ = TimedCall.run(archive, EpochFiles.CALL_MAX, archive::list);
       if (note.name().endsWith(".stopped")) {
         note.delete();
       }
@@ -196,7 +196,7 @@ final class ArchiveRecovery {
 
   /** Throws unless the archive could be restored now. */
   void requireRestorable() throws IOException {
-    var unused = source().orElseThrow(() -> new IOException("it has no data"));
+    var _ = source().orElseThrow(() -> new IOException("it has no data"));
   }
 
   /** Returns the series to restore; empty if the archive has never had data. */
@@ -241,7 +241,7 @@ final class ArchiveRecovery {
     file.update(state -> state.setProvisional(true));
     long lost =
         source.epoch().getNumber() > 0 ? source.epoch().getCluster() : end.series().clusterId();
-    var unused = MemberRestore.of(options, cluster).recover(end.series(), source.highest(), lost);
+    var _ = MemberRestore.of(options, cluster).recover(end.series(), source.highest(), lost);
     restored = source;
   }
 

@@ -203,7 +203,7 @@ record EpochRules(Archive archive, long cluster) {
 
   private static void replace(Epoch.Builder next, Epoch last, long former) {
     if (former != 0 && !isReplaced(next.build(), former)) {
-      var unused = isExpendable(last, former) ? next.addEnded(former) : next.addFenced(former);
+      var _ = isExpendable(last, former) ? next.addEnded(former) : next.addFenced(former);
     }
   }
 

@@ -124,7 +124,7 @@ final class Sealer implements EpochRules.Leader {
         return false;
       }
       if (last.getTimeMillis() < System.currentTimeMillis() - EPOCH_AGE_MAX.toMillis()) {
-        var unused = rules.renew();
+        var _ = rules.renew();
       }
       obstacle = "";
     } catch (IOException e) {

@@ -117,7 +117,7 @@ final class Steering {
         own.log().allApplied().get(CHANGE_MAX.toNanos(), TimeUnit.NANOSECONDS);
         Optional<Move> move = observe();
         if (move.isPresent()) {
-          var unused = begin(move.get()).get();
+          var _ = begin(move.get()).get();
           LogLine.info(LOG)
               .asEvent()
               .addKeyValue("name", own.name())

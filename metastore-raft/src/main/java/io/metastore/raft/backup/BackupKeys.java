@@ -105,7 +105,7 @@ public final class BackupKeys implements Closeable {
     StorageEngine engine = empty();
     try (StoreWriter writer = new StoreWriter(engine, records.header())) {
       records.copyTo(writer);
-      var unused = writer.finish();
+      var _ = writer.finish();
     }
     return engine;
   }

@@ -126,7 +126,7 @@ final class Salvage {
     try (store) {
       last = store.state().appliedIndex();
       try {
-        boolean unused =
+        var _ =
             LogReplay.forEachIntact(
                 directory,
                 last,
@@ -162,7 +162,7 @@ final class Salvage {
               + revision
               + ", because those writes were repeated without the missing data");
     }
-    int unused = store.apply(List.of(commit));
+    var _ = store.apply(List.of(commit));
   }
 
   private void missing(String what) {

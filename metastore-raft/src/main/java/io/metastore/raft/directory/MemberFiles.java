@@ -106,7 +106,7 @@ public final class MemberFiles {
             StandardOpenOption.WRITE,
             StandardOpenOption.DELETE_ON_CLOSE)) {
       while (probe.position() < LogFiles.ROOM_BYTES) {
-        int unused = probe.write(zeros.rewind());
+        var _ = probe.write(zeros.rewind());
       }
     }
   }

@@ -223,7 +223,7 @@ public final class WatchedDisk {
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE,
             StandardOpenOption.DELETE_ON_CLOSE)) {
-      int unused = file.write(ByteBuffer.allocate(1));
+      var _ = file.write(ByteBuffer.allocate(1));
       file.force(true);
       return true;
     } catch (IOException e) {

@@ -77,7 +77,7 @@ public final class WholeHashes {
     } finally {
       lock.unlock();
     }
-    var unused =
+    var _ =
         hasher
             .apply(chosen)
             .whenComplete(

@@ -112,8 +112,7 @@ final class EmbeddedNode implements AutoCloseable, Supervisor.Host<EmbeddedNode.
     } finally {
       EventLog.bind(callers);
     }
-    var unused =
-        embedded.failure.whenComplete((done, failed) -> embedded.run.successor().cancel(false));
+    var _ = embedded.failure.whenComplete((done, failed) -> embedded.run.successor().cancel(false));
     embedded.scope.fork("restart", embedded::supervise);
     return embedded;
   }

@@ -129,7 +129,7 @@ record NodeAdminPort(NodePort store, EmbeddedNode embedded) implements AdminPort
   public void writeSnapshot(OutputStream out, Duration timeout) throws IOException {
     MemberListRequest barrier = MemberListRequest.newBuilder().setLinearizable(true).build();
     try {
-      var unused = store.members(barrier, timeout).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = store.members(barrier, timeout).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
       node().store().writeSnapshot(out).get();
     } catch (TimeoutException e) {
       throw new UnavailableException(

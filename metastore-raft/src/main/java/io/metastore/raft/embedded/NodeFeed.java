@@ -99,7 +99,7 @@ final class NodeFeed implements WatchFeed, WatchReceiver {
 
   private static void forward(Attached to, WatchRequest request) {
     // The wait fails only if the watch or the node closes, which ends the stream.
-    var unused = to.mayBegin().thenRun(() -> to.stream().request(request));
+    var _ = to.mayBegin().thenRun(() -> to.stream().request(request));
   }
 
   @Override
@@ -186,7 +186,7 @@ final class NodeFeed implements WatchFeed, WatchReceiver {
       return;
     }
     CompletableFuture<Node> later = repairs ? embedded.afterPause() : embedded.successorOf(node);
-    var unused =
+    var _ =
         later
             .thenAccept(
                 next -> {

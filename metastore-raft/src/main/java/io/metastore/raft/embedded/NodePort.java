@@ -141,7 +141,7 @@ final class NodePort implements StorePort {
 
   private static <R extends Message> CompletableFuture<R> measured(
       NodeMonitor.RequestMeter meter, CompletableFuture<R> answer) {
-    var unused = answer.whenComplete((response, failure) -> meter.answered(response));
+    var _ = answer.whenComplete((response, failure) -> meter.answered(response));
     return answer;
   }
 

@@ -85,7 +85,7 @@ public final class NodeProvider implements EmbeddedProvider<EmbeddedSetup, Metas
     try {
       NodeOptions options = EmbeddedOptions.of(setup, engine, directory, List.of());
       long bump = revisionBump == JUMP ? MemberRestore.JUMP : revisionBump;
-      var unused = restore(MemberRestore.of(options, options.cluster()), file, bump);
+      var _ = restore(MemberRestore.of(options, options.cluster()), file, bump);
     } catch (StartException e) {
       throw Failures.withCause(refused(String.valueOf(e.getMessage())), e);
     } catch (IOException e) {

@@ -117,7 +117,7 @@ public final class PeerHandshake implements Handshake {
     Introduction theirs = question.getIntroduction();
     // A member of another founding or history gets an answer too, from which it learns that.
     if (!States.areFoundedApart(incarnation.state(), theirs.getState())) {
-      boolean unused = accept(member, theirs, question.getSupport());
+      var _ = accept(member, theirs, question.getSupport());
       if (!incarnation.isAdmitted()) {
         heard.accept(theirs.getLog());
         if (theirs.getState().getAdmitted() && !mayBeVoter(member, theirs)) {
@@ -136,7 +136,7 @@ public final class PeerHandshake implements Handshake {
   @Override
   public void answered(long member, byte[] answer) throws IOException {
     boolean admitted = incarnation.isAdmitted();
-    var unused = read(member, answer);
+    var _ = read(member, answer);
     if (admitted && !incarnation.isAdmitted()) {
       heard.accept(LogStanding.getDefaultInstance());
       throw new IOException("this member has an older copy of its directory");

@@ -106,7 +106,7 @@ public final class ClusterDiscovery {
   /** Keeps a mistaken second start from taking the id of a member that runs. */
   private void requireNoMemberAtOwnAddress() throws StartException {
     try {
-      var unused = probe.greet(ownAddress(), FounderCheck.GREETING_MAX);
+      var _ = probe.greet(ownAddress(), FounderCheck.GREETING_MAX);
       throw new StartException(
           "a member already runs at "
               + ownAddress()

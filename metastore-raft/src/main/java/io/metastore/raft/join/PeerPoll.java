@@ -133,7 +133,7 @@ public final class PeerPoll {
   private static boolean isDoneWithin(CompletableFuture<?> answer, Duration time)
       throws InterruptedException {
     try {
-      var unused = answer.get(time.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = answer.get(time.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       return false;
     } catch (ExecutionException e) {

@@ -131,7 +131,7 @@ public final class CloseSequence {
       // A platform thread, because a stalled disk holds it in native code beyond the deadline.
       step.forkPlatform("close " + part, action);
     } catch (OutOfMemoryError noThread) {
-      boolean unused = Thread.interrupted(); // that of a cancelled scope would cut the step short
+      var _ = Thread.interrupted(); // that of a cancelled scope would cut the step short
       action.run();
     }
     awaitEnd(part, step);

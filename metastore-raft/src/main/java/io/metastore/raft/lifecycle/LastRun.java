@@ -62,7 +62,7 @@ public final class LastRun {
       ClosedFolders.close(file);
     } catch (IOException e) {
       // Without the file the next start says nothing, which is better than an outdated end.
-      boolean unused = file.toFile().delete();
+      var _ = file.toFile().delete();
       LOG.debug("the state of this run is not recorded", e);
     }
   }

@@ -158,7 +158,7 @@ public final class Readiness implements AutoCloseable {
       TaskScope.pause(LOOK_INTERVAL.toNanos());
       if (passed && state().isInStep() && waiting.values().stream().allMatch(w -> w.size() == 0)) {
         long rest = began + state().intervalNanos() - System.nanoTime();
-        boolean unused = wake.tryAcquire(rest, TimeUnit.NANOSECONDS);
+        var _ = wake.tryAcquire(rest, TimeUnit.NANOSECONDS);
       }
     }
   }

@@ -23,7 +23,7 @@ public final class ReplayReport {
         .addKeyValue("name", name)
         .addKeyValue("entries", missing)
         .log("replaying the log; until then, clients wait");
-    var unused =
+    var _ =
         log.applied(last)
             .thenRun(
                 () ->

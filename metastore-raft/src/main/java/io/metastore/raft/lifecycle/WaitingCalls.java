@@ -29,7 +29,7 @@ final class WaitingCalls {
     CompletableFuture<Void> call = new CompletableFuture<>();
     long number = arrivals.incrementAndGet();
     calls.put(number, call);
-    var unused = call.whenComplete((done, failure) -> calls.remove(number));
+    var _ = call.whenComplete((done, failure) -> calls.remove(number));
     if (closed) {
       fail(call, ErrorCode.STOPPED);
     } else {

@@ -76,7 +76,7 @@ public final class LeaderAppends {
     leases.arrives(bytes, entry.outcome);
     if (entries.offer(entry) != Offer.ACCEPTED) {
       // After a pause, because its member sends it again at once.
-      var unused =
+      var _ =
           timer
               .delay(REFUSAL_PAUSE)
               .whenComplete(
@@ -97,14 +97,14 @@ public final class LeaderAppends {
     group.elements().forEach(entry -> joined.add(entry.bytes));
     diskWrites = true;
     Appended appended = log.append(EntryGroup.join(joined, clockMicros.getAsLong()));
-    var unused =
+    var _ =
         CompletableFuture.anyOf(appended.written(), group.answered())
             .whenComplete(
                 (done, failure) -> {
                   diskWrites = false;
                   changed.run();
                 });
-    unused = appended.applied().handle((done, failure) -> answer(group, failure));
+    var _ = appended.applied().handle((done, failure) -> answer(group, failure));
   }
 
   private static boolean answer(Batch<Entry> group, @Nullable Throwable failure) {

@@ -34,7 +34,7 @@ final class LeaseOrder {
     List<UnappliedLeases.Command> commands = UnappliedLeases.in(entry);
     if (!commands.isEmpty()) {
       locked(() -> unapplied.add(commands));
-      var unused = outcome.whenComplete((applied, failure) -> unapplied.remove(commands));
+      var _ = outcome.whenComplete((applied, failure) -> unapplied.remove(commands));
     }
   }
 

@@ -180,7 +180,7 @@ final class ProposalOutcomes implements LocalProposals {
       batches.values().removeIf(batch -> batch.answered().isDone() && !batch.isWanted());
       if (proposed.drainPermits() == 0 && pendingCount() == 0) {
         // An idle member still observes its leader, but less often.
-        boolean unused = proposed.tryAcquire(Ticks.untilNext(IDLE_INTERVAL), TimeUnit.NANOSECONDS);
+        var _ = proposed.tryAcquire(Ticks.untilNext(IDLE_INTERVAL), TimeUnit.NANOSECONDS);
       }
     }
   }

@@ -248,7 +248,7 @@ public final class Proposer implements Consensus.Log {
     Runnable giveUp = () -> giveUp(header, batch, ErrorCode.TIMEOUT);
     // Later proposals wait, and then share an entry.
     queue.pauseUntil(CompletableFuture.anyOf(batch.answered(), leaderChange));
-    var unused =
+    var _ =
         CompletableFuture.anyOf(timer.delay(RETRY_INTERVAL), leaderChange)
             .whenComplete(
                 (paused, stopped) -> {

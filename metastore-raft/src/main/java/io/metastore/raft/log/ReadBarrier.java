@@ -149,7 +149,7 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
     }
     Round asked = round;
     if (asked != null) {
-      var unused = asked.index().whenComplete((applied, failure) -> answered(asked, failure));
+      var _ = asked.index().whenComplete((applied, failure) -> answered(asked, failure));
     }
   }
 
@@ -208,7 +208,7 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
     if (index.isDone()) {
       return;
     }
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(null)
             .thenCompose(now -> log.readIndex())
             .whenComplete(
@@ -226,7 +226,7 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
 
   /** Runs an action after a delay. If the timer ends first, all callers fail instead. */
   private void after(Duration delay, Runnable action) {
-    var unused =
+    var _ =
         timer
             .delay(delay)
             .whenComplete(

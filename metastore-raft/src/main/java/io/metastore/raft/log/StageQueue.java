@@ -218,18 +218,18 @@ public final class StageQueue<T> {
     shortBatches = Math.max(0, shortBatches - 1);
     Window.Slot slot = window.add(bytes);
     Batch<T> batch = new Batch<>(elements, new CompletableFuture<>());
-    var unused = batch.answered().thenRun(() -> update(slot::answered));
+    var _ = batch.answered().thenRun(() -> update(slot::answered));
     return batch;
   }
 
   /** Holds the elements back until a future has completed, normally or not. */
   void pauseUntil(CompletableFuture<?> resumed) {
     update(() -> pauses++);
-    var unused = resumed.whenComplete((done, failure) -> update(() -> pauses--));
+    var _ = resumed.whenComplete((done, failure) -> update(() -> pauses--));
   }
 
   private void update(Runnable change) {
-    boolean unused =
+    var _ =
         change(
             () -> {
               change.run();

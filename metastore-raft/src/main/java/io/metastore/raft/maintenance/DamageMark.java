@@ -31,7 +31,7 @@ public final class DamageMark {
     if (Failures.isDamage(failure)) {
       try {
         // Not synced: without the file, the member only stops once more.
-        boolean unused = dataDirectory.resolve(FILE).toFile().createNewFile();
+        var _ = dataDirectory.resolve(FILE).toFile().createNewFile();
       } catch (IOException e) {
         LOG.warn("cannot record that the store is damaged", e);
       }

@@ -97,7 +97,7 @@ public final class DamageResponse {
   boolean repair() throws InterruptedException {
     Optional<PeerAddress> leader = member.ratis().target(member.log().status().leaderId());
     if (!hasRoom()) {
-      long unused = replacement.freeRoom();
+      var _ = replacement.freeRoom();
     }
     if (leader.isEmpty() || !hasRoom()) {
       return false;

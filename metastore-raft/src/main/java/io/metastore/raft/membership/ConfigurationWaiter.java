@@ -107,7 +107,7 @@ final class ConfigurationWaiter {
           .addKeyValue("name", options.member().name())
           .log("this member was removed, it stops when the others no longer need its vote");
       try {
-        boolean unused =
+        var _ =
             new PeerPoll(options.member().name(), "the others to commit the removal")
                 .firstAnswer(questions, removed);
       } catch (InterruptedException e) {

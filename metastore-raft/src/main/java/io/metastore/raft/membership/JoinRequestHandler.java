@@ -142,7 +142,7 @@ final class JoinRequestHandler {
     String address = PeerUrls.address(MemberChecks.urls(node.getPeerUrlsList()));
     if (node.getListener() != 0) {
       try {
-        var unused = probe.greet(new PeerAddress(node.getListener(), address), STEP_MAX);
+        var _ = probe.greet(new PeerAddress(node.getListener(), address), STEP_MAX);
       } catch (IOException e) {
         String reason =
             "it cannot reach this member at its peer URL %s (%s); check the URL, the address that the member listens on, and the firewall"
@@ -268,7 +268,7 @@ final class JoinRequestHandler {
     try {
       for (Member earlier : replaced) {
         var removal = MemberCommand.newBuilder().setRemove(earlier.getID());
-        var unused = await(newMembers.facade().change(removal, STEP_MAX));
+        var _ = await(newMembers.facade().change(removal, STEP_MAX));
       }
       MemberCommand.Builder command = MemberCommand.newBuilder();
       command = invited ? command.setPublish(entry) : command.setAdd(entry);

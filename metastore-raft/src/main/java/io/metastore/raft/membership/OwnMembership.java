@@ -190,7 +190,7 @@ final class OwnMembership {
         // The first start only completes the member's addition, so it is not reported as a change.
         propose(publish);
       } else if (consensus.status().hasLeader()) {
-        boolean unused = isDone(facade.propose(publish, CALL_MAX));
+        var _ = isDone(facade.propose(publish, CALL_MAX));
       }
     } else if (own.isPresent()
         && own.get().getIsLearner()
@@ -227,13 +227,13 @@ final class OwnMembership {
     if (!consensus.status().hasLeader()) {
       return;
     }
-    boolean unused =
+    var _ =
         isDone(consensus.log().propose(Proposal.newBuilder().setMember(command).build(), CALL_MAX));
   }
 
   private static boolean isDone(CompletableFuture<?> proposal) throws InterruptedException {
     try {
-      var unused = proposal.get(CALL_MAX.toMillis() * 3, TimeUnit.MILLISECONDS);
+      var _ = proposal.get(CALL_MAX.toMillis() * 3, TimeUnit.MILLISECONDS);
       return true;
     } catch (ExecutionException | TimeoutException e) {
       LOG.debug("this member's entry is not in the log yet, trying again", e);

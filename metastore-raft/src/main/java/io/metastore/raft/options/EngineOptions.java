@@ -62,7 +62,7 @@ public record EngineOptions(StorageEngineProvider provider, Map<String, String> 
    */
   private void requireValues(StorageEngine engine) throws StartException {
     try (StorageView view = engine.view()) {
-      var unused = view.get(Keyspace.VALUES, new byte[1]);
+      var _ = view.get(Keyspace.VALUES, new byte[1]);
     } catch (StorageException unreadable) {
       // A store that cannot be read may still be repaired.
       return;

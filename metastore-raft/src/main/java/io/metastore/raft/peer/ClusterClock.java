@@ -102,7 +102,7 @@ public final class ClusterClock implements InstantSource {
     if (unanswered.add(member)) {
       long asked = nanoTime.getAsLong();
       // A timeout ends the connection, which the transfer of a snapshot may share.
-      var unused =
+      var _ =
           question
               .apply(PeerClient.TIMEOUT_MAX)
               .thenAccept(answer -> sampled(member, answer.getClockMicros(), asked))

@@ -76,7 +76,7 @@ public final class OutageLog {
   }
 
   private void follow(long member, Set<Obstacle> logged) {
-    var unused =
+    var _ =
         ask(member)
             .thenCompose(
                 why -> {
@@ -123,7 +123,7 @@ public final class OutageLog {
   }
 
   private void survey(Set<Diagnosis> logged, boolean first) {
-    var unused =
+    var _ =
         CompletableFuture.allOf()
             .thenCompose(begun -> diagnose())
             .whenComplete(
@@ -137,7 +137,7 @@ public final class OutageLog {
                   if (!first || !hasMajority(found)) {
                     found.stream().filter(logged::add).forEach(this::warn);
                   }
-                  var unusedNext = timer.delay(INTERVAL).thenRun(() -> survey(logged, false));
+                  var _ = timer.delay(INTERVAL).thenRun(() -> survey(logged, false));
                 });
   }
 

@@ -164,7 +164,7 @@ public final class KeyIssuer implements Keyring.Issuer {
 
   private boolean catchUp() throws InterruptedException {
     try {
-      var unused = consensus.readBarrier().await(BARRIER_MAX).get();
+      var _ = consensus.readBarrier().await(BARRIER_MAX).get();
       return true;
     } catch (ExecutionException e) {
       return false;

@@ -316,6 +316,6 @@ public final class KeyKeeper {
 
   private static void await(CompletableFuture<?> call)
       throws InterruptedException, ExecutionException, TimeoutException {
-    var unused = call.get(CALL_MAX.multipliedBy(3).toNanos(), TimeUnit.NANOSECONDS);
+    var _ = call.get(CALL_MAX.multipliedBy(3).toNanos(), TimeUnit.NANOSECONDS);
   }
 }

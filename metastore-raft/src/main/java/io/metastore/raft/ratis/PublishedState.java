@@ -71,7 +71,7 @@ final class PublishedState {
   /** Fails a request with a {@link RetryableException} once the state is not valid for it. */
   void failUnless(Predicate<State> valid, CompletableFuture<?> outcome) {
     requests.put(outcome, valid);
-    var unused = outcome.whenComplete((done, failure) -> requests.remove(outcome));
+    var _ = outcome.whenComplete((done, failure) -> requests.remove(outcome));
     // The news of a change may have passed since the caller has read the state.
     check(outcome, valid);
   }

@@ -135,7 +135,7 @@ public final class RatisRaftLog implements RaftLog {
   private CompletableFuture<Void> appliedInItsTerm(LeaderLog.Position position) {
     CompletableFuture<Void> outcome = new CompletableFuture<>();
     Predicate<State> leads = now -> now.leads() && now.term() == position.term();
-    var unused =
+    var _ =
         applied(position.index())
             .whenComplete(
                 (done, failure) -> {

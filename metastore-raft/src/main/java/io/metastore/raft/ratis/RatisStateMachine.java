@@ -109,7 +109,7 @@ public final class RatisStateMachine extends BaseStateMachine {
   @Override
   public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
     if (last.isDone() || openCount >= StageQueue.COUNT_MAX || openBytes >= StageQueue.BYTES_MAX) {
-      boolean unused = awaitStore();
+      var _ = awaitStore();
     }
     LogEntryProto entry = transaction.getLogEntry();
     last = applied.await(entry.getIndex());
@@ -291,7 +291,7 @@ public final class RatisStateMachine extends BaseStateMachine {
   public void notifyConfigurationChanged(
       long term, long index, RaftConfigurationProto configuration) {
     // A new leader serves after this call, and its store must then have the earlier terms.
-    boolean unused = awaitStore();
+    var _ = awaitStore();
     listener.configurationWritten(index);
     observer.stateChanged().run();
   }

@@ -89,7 +89,7 @@ public final class StoreRepair {
           });
       backoff.succeeded();
     } catch (IOException | StartException | RuntimeException e) {
-      var unused = backoff.failed(e);
+      var _ = backoff.failed(e);
       throw new IOException("no usable copy from " + from, e);
     } finally {
       neededAfter = Long.MAX_VALUE;
@@ -159,7 +159,7 @@ public final class StoreRepair {
       if (index == present.appliedIndex()
           || drain.size() == StageQueue.COUNT_MAX
           || bytes >= StageQueue.BYTES_MAX) {
-        int unused = copy.apply(drain);
+        var _ = copy.apply(drain);
         drain.clear();
         bytes = 0;
       }

@@ -133,7 +133,7 @@ public final class StoreReplacement {
     keepPresentStore();
     try {
       makeCurrent();
-      var unused = install();
+      var _ = install();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -118,7 +118,7 @@ final class CallerProof {
         && Secret.areEqual(
             key.proof(secret, false, own.greeting(), peer, nonces), answer.getProof())) {
       ByteString proof = key.proof(secret, true, own.greeting(), peer, nonces);
-      var unused = ask(exchange, KeyQuestion.newBuilder().setProof(proof));
+      var _ = ask(exchange, KeyQuestion.newBuilder().setProof(proof));
       proven = true;
       if (answer.getRequired()) {
         key.require(secret.fingerprint());

@@ -66,8 +66,7 @@ public record KeyApplicant(KeyRequest request, LocalPeer own, PeerKey.Held key) 
     PeerAddress target = PeerAddress.anyMemberAt(address);
     try (var connection =
         new SerialConnection(target, own.unintroduced(), KeyFetch.STEP_MAX, KeyFetch.STEP_MAX)) {
-      var unused =
-          CallerProof.ask(connection::exchange, KeyQuestion.newBuilder().setDelivery(delivery));
+      var _ = CallerProof.ask(connection::exchange, KeyQuestion.newBuilder().setDelivery(delivery));
     }
   }
 

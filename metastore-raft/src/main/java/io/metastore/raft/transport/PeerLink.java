@@ -89,7 +89,7 @@ public final class PeerLink implements AutoCloseable {
     try {
       if (connection(address, Lane.CONTROL).isOpen()) {
         for (Lane lane : Lane.values()) {
-          var unused = connection(address, lane);
+          var _ = connection(address, lane);
         }
       }
     } catch (IOException e) {
@@ -165,7 +165,7 @@ public final class PeerLink implements AutoCloseable {
 
   /** Waits until a connection has opened, failed or ended since the last call, or for a time. */
   public void awaitChange(Duration max) throws InterruptedException {
-    boolean unused = changes.tryAcquire(max.toNanos(), TimeUnit.NANOSECONDS);
+    var _ = changes.tryAcquire(max.toNanos(), TimeUnit.NANOSECONDS);
     changes.drainPermits();
   }
 

@@ -109,7 +109,7 @@ public final class SharedConnection implements AutoCloseable {
   private void run(LocalPeer own, TaskScope scope) throws InterruptedException {
     try (PeerChannel connected = own.transport().channel(address, own)) {
       // An interrupt does not end the waits of platform threads at a socket.
-      var unusedClose = whenEnded.thenRun(connected::close);
+      var _ = whenEnded.thenRun(connected::close);
       scope.completeAtCancel(whenEnded);
       Duration greetingMax = silenceMax.plus(IncomingConnection.GREETING_MAX);
       proof = Dialer.open(connected, address, own, silenceMax, greetingMax);
@@ -263,7 +263,7 @@ public final class SharedConnection implements AutoCloseable {
       return true;
     }
     try {
-      boolean unused = begun.prove((kind, body) -> await(ask(kind, body, timeout)));
+      var _ = begun.prove((kind, body) -> await(ask(kind, body, timeout)));
       return begun.outlastsClosing();
     } catch (IOException e) {
       return isEnded();

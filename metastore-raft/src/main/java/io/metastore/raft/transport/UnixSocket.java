@@ -160,7 +160,7 @@ final class UnixSocket extends Socket {
       close();
     }
     try {
-      int unused = selector.select(ready -> {}, millis);
+      var _ = selector.select(ready -> {}, millis);
     } catch (ClosedSelectorException e) {
       throw new SocketException("Socket closed");
     }

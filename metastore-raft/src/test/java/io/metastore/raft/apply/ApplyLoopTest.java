@@ -143,7 +143,7 @@ final class ApplyLoopTest {
   private CompletableFuture<Boolean> handOver(int index) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     log.done.put((long) index, done);
-    var unused = log.ended.thenAccept(done::complete);
+    var _ = log.ended.thenAccept(done::complete);
     log.committed.add(commit(index));
     loop.wake();
     return done;
@@ -202,7 +202,7 @@ final class ApplyLoopTest {
 
   @Test
   void maintenanceDoesNotWaitForAllCommits() throws Exception {
-    var unused = begin(1);
+    var _ = begin(1);
     CompletableFuture<Boolean> later = handOver(2);
     List<Long> seen = new CopyOnWriteArrayList<>();
     CompletableFuture<Boolean> maintained =
@@ -247,7 +247,7 @@ final class ApplyLoopTest {
 
   @Test
   void closeAppliesOneMoreDrainAndNoFurtherOne() throws Exception {
-    var unused = begin(1);
+    var _ = begin(1);
     CompletableFuture<Boolean> committed = handOver(2);
     loop.close();
     loop.close();

@@ -108,7 +108,7 @@ final class ArchiveBacklogTest {
   private void applyUpTo(long last) {
     for (long index = store.state().appliedIndex() + 1; index <= last; index++) {
       byte[] entry = EntryCodec.encode(new EntryCodec.Header(1, index), List.of(PUT));
-      int unused = store.apply(List.of(new Commit(index, 1, List.of(ByteBuffer.wrap(entry)))));
+      var _ = store.apply(List.of(new Commit(index, 1, List.of(ByteBuffer.wrap(entry)))));
     }
   }
 

@@ -90,7 +90,7 @@ final class ArchiveHandoverTest {
 
   private void apply(long index, Proposal proposal) {
     byte[] entry = EntryCodec.encode(new EntryCodec.Header(1, index), List.of(proposal));
-    int unused = store.apply(List.of(new Commit(index, 1, List.of(ByteBuffer.wrap(entry)))));
+    var _ = store.apply(List.of(new Commit(index, 1, List.of(ByteBuffer.wrap(entry)))));
   }
 
   /** Starts the archiver of a member whose id is the first index of its log. */

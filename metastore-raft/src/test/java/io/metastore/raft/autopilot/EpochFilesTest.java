@@ -26,7 +26,7 @@ final class EpochFilesTest {
     @Override
     public boolean create(String name, byte[] content) throws IOException {
       if (repeats) {
-        boolean unused = real.create(name, content);
+        var _ = real.create(name, content);
       } else {
         real.delete(name);
       }

@@ -117,7 +117,7 @@ final class ModelArchive {
 
     @Override
     public Optional<EpochRules.Data> newest() throws IOException {
-      var unused = files();
+      var _ = files();
       Optional<EpochRules.Data> found =
           site.now >= pod.mountedFrom ? ModelArchive.this.newest() : Optional.empty();
       pod.betweenSteps(life);

@@ -475,7 +475,7 @@ final class ModelPod {
       } else if (site.archive != null && !offer.code().isEmpty() && site.now >= readDue) {
         readDue = site.within(4);
         ModelArchive archive = site.archive;
-        var unused = call(() -> yieldIfDue(archive, found));
+        var _ = call(() -> yieldIfDue(archive, found));
       }
     }
   }

@@ -8,7 +8,7 @@ public final class Stalls {
   public static WatchedDisk.Call begin(WatchedDisk disk) {
     WatchedDisk.Call write = disk.write();
     while (!disk.isBlocked()) {
-      var unused = disk.look();
+      var _ = disk.look();
     }
     return write;
   }

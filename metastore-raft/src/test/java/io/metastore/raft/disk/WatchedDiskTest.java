@@ -78,7 +78,7 @@ final class WatchedDiskTest {
     Await.until(
         "the disk stalls",
         () -> {
-          var unused = disk.look();
+          var _ = disk.look();
           return disk.isStalled();
         });
     flush.close();

@@ -68,7 +68,7 @@ class EmbeddedEventsIT {
       Nodes.get(first.ready());
       failing.set(true);
       PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
-      var unused = first.store().put(put, Nodes.TIMEOUT);
+      var _ = first.store().put(put, Nodes.TIMEOUT);
       Await.until("the next run", () -> !troubled.node().equals(first));
 
       assertEquals(

@@ -56,7 +56,7 @@ class EmbeddedNodeTest {
     try (EmbeddedNode embedded = EmbeddedNode.start(checked, Duration.ZERO, start)) {
       Nodes.get(embedded.node().ready());
       failing.set(true);
-      var unused =
+      var _ =
           embedded
               .node()
               .store()

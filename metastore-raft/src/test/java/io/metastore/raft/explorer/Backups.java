@@ -28,10 +28,10 @@ record Backups(Path earlier, Path later) {
       if (!node.awaitReady(Nodes.TIMEOUT)) {
         throw new IllegalStateException("the source of the backups is not ready");
       }
-      var unused = Nodes.get(node.store().put(Clients.putOf("restored", "v"), Nodes.TIMEOUT));
+      var _ = Nodes.get(node.store().put(Clients.putOf("restored", "v"), Nodes.TIMEOUT));
       save(node, backups.earlier);
       for (int i = 0; i < 20; i++) {
-        var unusedAnswer = Nodes.get(node.store().deleteRange(nothing, Nodes.TIMEOUT));
+        var _ = Nodes.get(node.store().deleteRange(nothing, Nodes.TIMEOUT));
       }
       save(node, backups.later);
     }
@@ -47,7 +47,7 @@ record Backups(Path earlier, Path later) {
   /** Fills the empty directory of a founder. */
   static void restore(Member member, Path backup) throws IOException, StartException {
     NodeOptions options = member.options();
-    var unused =
+    var _ =
         new MemberRestore(
                 member.name(),
                 options.member().dataDirectory(),

@@ -134,7 +134,7 @@ final class Clients {
     for (int i = 0; i < BURST_PUTS; i++) {
       PutRequest put = putOf(prefix + "/" + i, "v");
       // Long enough for a retry at the next leader.
-      var unused = run.call(node -> node.store().put(put, timeout.multipliedBy(5)));
+      var _ = run.call(node -> node.store().put(put, timeout.multipliedBy(5)));
       stage.sleep(1);
     }
   }

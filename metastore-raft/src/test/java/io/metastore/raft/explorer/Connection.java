@@ -98,7 +98,7 @@ final class Connection implements AutoCloseable {
         stage.tasks.fork(
             () -> {
               try (near) {
-                boolean unused = write(answers, to, from);
+                var _ = write(answers, to, from);
               }
             });
     if (write(requests, from, to) && !unanswered.isEmpty()) {
@@ -159,7 +159,7 @@ final class Connection implements AutoCloseable {
   private void sent(Request request) {
     stage.links.sent(from);
     boolean first = stage.links.term(from) < request.term();
-    boolean unused = stage.links.reach(from, request.term());
+    var _ = stage.links.reach(from, request.term());
     if (request.isBallot()) {
       sender.ifPresent(run -> run.promises().votes(request.term(), from, request.last()));
       stage.elections.stands(request.term(), from);

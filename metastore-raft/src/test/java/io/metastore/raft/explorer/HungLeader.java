@@ -103,7 +103,7 @@ final class HungLeader {
       }
     }
     stage.disks.hang(leader.get().name(), HungDisks.Part.LOG);
-    var unused = leader.get().call(node -> node.store().put(Clients.putOf("end", "v"), timeout));
+    var _ = leader.get().call(node -> node.store().put(Clients.putOf("end", "v"), timeout));
     // Half of these have written the entry, and so do not know that their disks hang.
     stage.sleep(dice.chance(0.5) ? 2 * Plan.HEARTBEAT.toMillis() : 0);
     idle.forEach(member -> stage.disks.hang(member.name(), HungDisks.Part.LOG));

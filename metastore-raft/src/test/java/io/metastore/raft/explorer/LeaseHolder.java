@@ -47,7 +47,7 @@ final class LeaseHolder {
         .ifPresent(answer -> require(answer.getTTL() > 0, id, "has no time left"));
     String key = "leased/" + id;
     var put = Clients.putOf(key, "v").toBuilder().setLease(id).build();
-    var unused = call(store -> store.put(put, timeout));
+    var _ = call(store -> store.put(put, timeout));
     var revoke = LeaseRevokeRequest.newBuilder().setID(id).build();
     if (call(store -> store.leaseRevoke(revoke, timeout)).isPresent()) {
       var get = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();

@@ -129,7 +129,7 @@ final class Links {
     lock.lock();
     try {
       for (long nanos = cutNanos(from, to); nanos > 0; nanos = cutNanos(from, to)) {
-        long unused = changed.awaitNanos(nanos);
+        var _ = changed.awaitNanos(nanos);
       }
     } finally {
       lock.unlock();

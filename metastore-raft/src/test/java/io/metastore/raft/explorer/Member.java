@@ -164,7 +164,7 @@ final class Member {
         firstClusterId = node.consensus().clusterId();
       }
       id = node.consensus().memberId();
-      var unused = node.terminated().whenComplete((done, cause) -> ended(next, cause));
+      var _ = node.terminated().whenComplete((done, cause) -> ended(next, cause));
     } catch (StartException e) {
       boolean abandoned = !next.isOn();
       next.close();

@@ -108,7 +108,7 @@ final class Pauses {
                     ? Decision.of("pause", dice.between(millisMin, millisMax))
                     : Decision.NONE);
     if (!pause.equals(Decision.NONE)) {
-      boolean unused = sleep(pause.millis());
+      var _ = sleep(pause.millis());
     }
   }
 

@@ -180,7 +180,7 @@ final class Restoration {
           Invariant.FORGOTTEN_REPLICA, replica.name() + " answers a linearizable read");
     }
     // The cluster's log grows past the end of the replica's.
-    boolean unused = writes(restored.getFirst(), "new");
+    var _ = writes(restored.getFirst(), "new");
     return false;
   }
 

@@ -70,7 +70,7 @@ final class Schedule {
     stage.trace.event("the faults end");
     clients.stop();
     if (plan.hangs().isOn()) {
-      boolean unused = new WorkingMajority(stage, cluster).writes();
+      var _ = new WorkingMajority(stage, cluster).writes();
       stage.disks.release();
       stage.trace.event("the disks work again");
     }

@@ -97,7 +97,7 @@ final class Stranger {
   private <T> void expectRefusal(
       Run run, String what, Function<MetadataStore, CompletableFuture<T>> call) {
     stage.trace.count("anonymous calls");
-    var unused =
+    var _ =
         run.call(
                 node ->
                     node.whenCurrent(TIMEOUT)

@@ -150,7 +150,7 @@ class PeerHandshakeTest {
     stalled.saver =
         write -> {
           hung.add(write);
-          var unused = Stalls.begin(stalled.disk);
+          var _ = Stalls.begin(stalled.disk);
         };
     for (int restart = 0; restart < 5; restart++) {
       Run returning = new Run(2);
@@ -182,7 +182,7 @@ class PeerHandshakeTest {
     Run witness = new Run(2);
     new Run(1).connect(witness);
     for (int i = 0; i < 70; i++) {
-      var unused = new Run(1);
+      var _ = new Run(1);
     }
     Run again = new Run(1);
     again.connect(witness);
@@ -278,7 +278,7 @@ class PeerHandshakeTest {
 
     for (ClusterVersion version : List.of(ClusterVersion.OLDEST, ClusterVersion.PREVIOUS)) {
       run.version = version.record();
-      var unused = run.handshake.answer(2, question.build());
+      var _ = run.handshake.answer(2, question.build());
       run.handshake.answered(2, answer);
     }
     run.version = ClusterVersion.NEWEST.record();
@@ -309,7 +309,7 @@ class PeerHandshakeTest {
 
   @Test
   void aMemberWithoutAVoteThatKnowsALostRunIsRefusedUntilItVotes() throws Exception {
-    var unused = new Run(1);
+    var _ = new Run(1);
     byte[] copy = Files.readAllBytes(file(1));
     Run learner = new Run(4).with(10, 1L, 2L, 3L);
     learner.connect(new Run(1));
@@ -329,7 +329,7 @@ class PeerHandshakeTest {
     PeerRequest.Builder question =
         PeerRequest.parseFrom(new Run(4).with(10, 2L).handshake.question(1)).toBuilder();
     question.getIntroductionBuilder().setRemoved(true);
-    var unused = voter.handshake.answer(4, question.build());
+    var _ = voter.handshake.answer(4, question.build());
     question.getSupportBuilder().getCurrentBuilder().setNumber(99).setRelease("9.9");
     assertThrows(ProtocolException.class, () -> voter.handshake.answer(4, question.build()));
     assertEquals(List.of(), voter.removed);
@@ -361,7 +361,7 @@ class PeerHandshakeTest {
 
   @Test
   void aDamagedRecordIsRefused() throws Exception {
-    var unused = new Run(1);
+    var _ = new Run(1);
     Files.write(file(1), new byte[] {1, 2, 3});
     assertThrows(StartException.class, () -> new Run(1));
   }
@@ -387,7 +387,7 @@ class PeerHandshakeTest {
     Run peer = new Run(2).with(20, 1L, 2L);
     peer.connect(new Run(1));
     byte[] copy = Files.readAllBytes(file(1));
-    var unused = new Run(1);
+    var _ = new Run(1);
     Run restarted = new Run(1).with(10, 1L);
     assertThrows(IOException.class, () -> peer.connect(restarted));
     assertThrows(StartException.class, () -> new Run(1));
@@ -404,7 +404,7 @@ class PeerHandshakeTest {
   @CsvSource({"4, 10, true", "2, 30, true", "2, 10, false"})
   void aCopyOfAnOnlyVoterStopsIfItsLogGoesBeyondThatOfTheWitness(
       long term, long index, boolean forked) throws Exception {
-    var unused = new Run(1);
+    var _ = new Run(1);
     Run copy = new Run(1).with(index, 1L);
     copy.log.getLastBuilder().setTerm(term);
     IncarnationState own = copy.incarnation.state();

@@ -173,7 +173,7 @@ final class ProposerTest {
     log.holdDeadlines();
     CompletableFuture<Reply> outcome =
         proposer.propose(proposal("a"), Duration.ofMillis(1), ticket);
-    var unused = log.submitted();
+    var _ = log.submitted();
     log.letDeadlinesPass();
     assertEquals(ErrorCode.TIMEOUT, failure(outcome));
     assertTrue(ticket.nanos().getFirst() > 0);

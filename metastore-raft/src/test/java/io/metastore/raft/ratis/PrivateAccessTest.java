@@ -43,7 +43,7 @@ final class PrivateAccessTest {
     try (LoneFollower member = new LoneFollower(temp, false, true)) {
       workers = PrivateAccess.logWorkers(member.division().getRaftLog());
       member.flushed = new CompletableFuture<>();
-      var unused = member.append(LoneFollower.entries(2, 1, LoneFollower.entry(1, 0)));
+      var _ = member.append(LoneFollower.entries(2, 1, LoneFollower.entry(1, 0)));
       CompletableFuture<Void> drained = workers.drained();
       assertFalse(drained.isDone());
 

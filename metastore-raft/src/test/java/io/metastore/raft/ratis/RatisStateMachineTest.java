@@ -156,7 +156,7 @@ final class RatisStateMachineTest {
   void aSlowStoreHoldsTheUpdaterBack(int valueBytes) throws Exception {
     long batch = Math.min(StageQueue.COUNT_MAX, StageQueue.BYTES_MAX / valueBytes);
     for (long index = 1; index <= batch; index++) {
-      var unused = apply(index, valueBytes);
+      var _ = apply(index, valueBytes);
     }
     var refused = waiting(() -> apply(batch + 1, valueBytes).isCompletedExceptionally());
     commits.release(ALL);
@@ -166,7 +166,7 @@ final class RatisStateMachineTest {
 
   @Test
   void aConfigurationDoesNotOvertakeACommand() throws Exception {
-    var unused = apply(1, 1);
+    var _ = apply(1, 1);
     var configuration =
         waiting(
             () -> {
@@ -179,7 +179,7 @@ final class RatisStateMachineTest {
 
   @Test
   void aSnapshotIsInstalledByTheCommitStageAfterTheEarlierCommands() throws Exception {
-    var unused = apply(1, 1);
+    var _ = apply(1, 1);
     var reload =
         waiting(
             () -> {

@@ -116,7 +116,7 @@ public final class Hooks {
   private static void wakeAtEnd(CompletableFuture<?> future) {
     Scheduler scheduler = Scheduler.current();
     Scheduler.Task task = scheduler.running();
-    var unused = future.whenComplete((done, failure) -> scheduler.wake(task));
+    var _ = future.whenComplete((done, failure) -> scheduler.wake(task));
   }
 
   /** {@link TaskScope#forkPlatform} */

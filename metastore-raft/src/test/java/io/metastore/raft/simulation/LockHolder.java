@@ -64,7 +64,7 @@ final class LockHolder {
   /** Waits for the lock, at most until the lease ends. */
   private void take() throws Client.Failed, InterruptedException {
     LockRequest request = LockRequest.newBuilder().setName(LOCK).setLease(lease).build();
-    var unused =
+    var _ =
         client.patientCall(
             step.member(),
             store -> new Locks(store, Hooks.member().timer, Member.TIMEOUT).lock(request),

@@ -107,7 +107,7 @@ final class MemberLog implements RaftLog, CommittedLog {
       return request.apply(this);
     }
     CompletableFuture<T> outcome = new CompletableFuture<>();
-    var unused =
+    var _ =
         cluster
             .network
             .ask(member, machine, leader, target -> request.apply(target.log))

@@ -103,7 +103,7 @@ final class Network {
       CompletableFuture<T> answer,
       Function<Member, CompletableFuture<T>> request,
       Member member) {
-    var unused =
+    var _ =
         request
             .apply(member)
             .whenComplete(

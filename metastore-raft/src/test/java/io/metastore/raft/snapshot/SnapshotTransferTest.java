@@ -256,7 +256,7 @@ final class SnapshotTransferTest {
   /** Drops a fetch that has got no further than its first piece. */
   private void dropHalfWay(SnapshotFetches fetches, SnapshotInstaller installer) {
     heldFrom = Download.PIECE_BYTES;
-    var unused = fetches.start(installer, LEADER, 0);
+    var _ = fetches.start(installer, LEADER, 0);
     TestThreads.await("pieces in flight", () -> count(PeerRequest::hasSnapshotPiece) >= 2);
     fetches.drop(installer);
     TestThreads.await("the fetch has ended", () -> figures.snapshots().contains(false));
@@ -266,7 +266,7 @@ final class SnapshotTransferTest {
   @Test
   void aPieceIsAskedForBeforeTheLastOneHasCome() {
     heldFrom = 0;
-    var unused = new SnapshotFetches(scope, false).start(installer(), LEADER, 0);
+    var _ = new SnapshotFetches(scope, false).start(installer(), LEADER, 0);
     TestThreads.await("two pieces in flight", () -> count(PeerRequest::hasSnapshotPiece) == 2);
   }
 
@@ -427,7 +427,7 @@ final class SnapshotTransferTest {
 
   @Test
   void aMemberWithAnotherEngineStopsBeforeTheLeaderMakesASnapshot() throws Exception {
-    var unused = new SnapshotFetches(scope, false).start(installer("rocksdb"), LEADER, 0);
+    var _ = new SnapshotFetches(scope, false).start(installer("rocksdb"), LEADER, 0);
     TestThreads.await("the member stops", () -> scope.failure().isPresent());
     assertTrue(scope.failure().toString().contains("start with --storage=memory"));
     assertFalse(Files.exists(temp.resolve("snapshots")));
@@ -442,7 +442,7 @@ final class SnapshotTransferTest {
     assertTrue(refusal.toString().contains("MiB are free"), refusal::toString);
     scope.join();
 
-    var unused = new SnapshotFetches(scope, true).start(installer(), LEADER, 0);
+    var _ = new SnapshotFetches(scope, true).start(installer(), LEADER, 0);
     TestThreads.await("the replica stops", () -> scope.failure().isPresent());
     assertTrue(scope.failure().toString().contains("needs a larger disk"));
   }

@@ -188,7 +188,7 @@ class PeerLinkTest {
       Await.until(
           "the lane for entries ends",
           () -> {
-            var unused = impatient.ask(address, RequestKind.TERM, new byte[0], Duration.ZERO);
+            var _ = impatient.ask(address, RequestKind.TERM, new byte[0], Duration.ZERO);
             return entries.isEnded() && impatient.isFailedSince(address, Lane.CONTROL, before);
           });
     }

@@ -70,7 +70,7 @@ final class PeerRoutesTest {
     SerialConnection connection =
         new SerialConnection(new PeerAddress(member, address), own, LONG, LONG);
     open.add(connection);
-    var unused = connection.ask(RequestKind.QUESTION, new byte[0]);
+    var _ = connection.ask(RequestKind.QUESTION, new byte[0]);
     return connection;
   }
 
@@ -95,7 +95,7 @@ final class PeerRoutesTest {
 
   private static boolean hasRoute(LocalPeer own, String address) {
     try {
-      var unused = own.routes().next(new PeerAddress(2, address));
+      var _ = own.routes().next(new PeerAddress(2, address));
       return true;
     } catch (IOException e) {
       return false;

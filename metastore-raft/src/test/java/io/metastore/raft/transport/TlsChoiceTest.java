@@ -75,7 +75,7 @@ final class TlsChoiceTest {
     assertTrue(own.routes().tls().isUsedAt("a:1"));
 
     PeerRequest question = PeerRequest.newBuilder().addPeerUrls("http://a:1").build();
-    var unused = locator.introduced(2, question, new byte[0]);
+    var _ = locator.introduced(2, question, new byte[0]);
     assertFalse(own.routes().tls().isUsedAt("a:1"));
   }
 }

@@ -20,7 +20,7 @@ final class MemoryCursor implements Cursor {
     if (open == null) {
       throw new IllegalStateException("storage cursor is closed");
     }
-    var unused = view.contents();
+    var _ = view.contents();
     atEntry = open.next();
     return atEntry;
   }

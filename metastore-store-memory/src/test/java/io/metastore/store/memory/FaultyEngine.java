@@ -47,7 +47,7 @@ final class FaultyEngine extends ForwardingEngine {
       leaveThread(Thread.ofPlatform().daemon(), this);
     }
     if (fault == Fault.VIRTUAL_THREAD_LEFT) {
-      var unused = Thread.ofVirtual().name("left by an engine").start(FaultyEngine::waitForEver);
+      var _ = Thread.ofVirtual().name("left by an engine").start(FaultyEngine::waitForEver);
     }
     if (fault == Fault.FILE_LEFT) {
       try {
@@ -64,8 +64,7 @@ final class FaultyEngine extends ForwardingEngine {
   private static final Set<AutoCloseable> LEFT = new HashSet<>();
 
   static void leaveThread(Thread.Builder builder, Object by) {
-    var unused =
-        builder.name("left by " + System.identityHashCode(by)).start(FaultyEngine::waitForEver);
+    var _ = builder.name("left by " + System.identityHashCode(by)).start(FaultyEngine::waitForEver);
   }
 
   /** Pauses in the middle of a write, so that the test kills this process there. */
@@ -144,7 +143,7 @@ final class FaultyEngine extends ForwardingEngine {
   private void awaitView() {
     viewsOpened.drainPermits();
     try {
-      var unused = viewsOpened.tryAcquire(10, TimeUnit.MILLISECONDS);
+      var _ = viewsOpened.tryAcquire(10, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -186,7 +185,7 @@ final class FaultyEngine extends ForwardingEngine {
       throw new StorageException(directory + " is interrupted");
     }
     if (fault == Fault.FLUSH_FORGETS_INTERRUPTS) {
-      var unused = Thread.interrupted();
+      var _ = Thread.interrupted();
     }
     if (fault == Fault.ONE_LOCK_FOR_FLUSH || fault == Fault.VIEWS_WAIT_FOR_FLUSHES) {
       whileNothingElseRuns(super::flush);
@@ -253,7 +252,7 @@ final class FaultyEngine extends ForwardingEngine {
 
   private void forgetInterrupt(Fault when) {
     if (fault == when) {
-      var unused = Thread.interrupted();
+      var _ = Thread.interrupted();
     }
   }
 

@@ -74,7 +74,7 @@ class FaultyProvider implements StorageEngineProvider {
   @Override
   public StorageEngine open(StorageOptions options) {
     if (fault == Fault.OPEN_FORGETS_INTERRUPTS) {
-      var unused = Thread.interrupted();
+      var _ = Thread.interrupted();
     }
     boolean ignoresSettings =
         fault == Fault.SETTINGS_IGNORED || fault == Fault.SETTING_VALUES_IGNORED;

@@ -27,7 +27,7 @@ record LeftBlobFiles(Path directory, List<Path> files) {
     for (Path file : files) {
       if (!used.contains(file)) {
         // RocksDB may be deleting it too. After a failure, the next start tries again.
-        boolean unused = file.toFile().delete();
+        var _ = file.toFile().delete();
       }
     }
   }

@@ -234,7 +234,7 @@ final class RocksDbCursor implements Cursor {
   public int valueLength() {
     checkAtEntry();
     if (valueLength == UNKNOWN) {
-      var unused = valuePrefix(1);
+      var _ = valuePrefix(1);
     }
     return valueLength;
   }

@@ -106,7 +106,7 @@ abstract class AdministrationContract extends AccessControlContract {
     try (RemoteMember raiser =
         RemoteMember.open(root().options().endpoints().getFirst(), root().options())) {
       raiser.logIn();
-      var unused =
+      var _ =
           raiser.call(
               Call.ALARM,
               AlarmRequest.newBuilder()

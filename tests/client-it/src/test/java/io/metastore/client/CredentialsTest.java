@@ -47,7 +47,7 @@ final class CredentialsTest {
       try (Warnings warnings = new Warnings()) {
         access.changePassword("root", "new");
         Watch watch = store.watch(WatchOptions.of(Keys.all()).from(first));
-        var unused = warnings.await(ErrorCode.AUTH_FAILED.text());
+        var _ = warnings.await(ErrorCode.AUTH_FAILED.text());
         assertEquals(
             ErrorCode.AUTH_FAILED,
             assertThrows(RefusedException.class, () -> store.get("k")).code());

@@ -159,7 +159,7 @@ final class ElectionCandidateTest {
           }
           try {
             // Like the wait for a worker thread. A second interrupt gets the time to show.
-            boolean unused = new CountDownLatch(1).await(300, TimeUnit.MILLISECONDS);
+            var _ = new CountDownLatch(1).await(300, TimeUnit.MILLISECONDS);
             calls.add("stopped");
           } catch (InterruptedException e) {
             calls.add("interrupted again");

@@ -209,9 +209,9 @@ final class FailoverTest {
                 .connect()) {
       lonely.state = FakeMember.State.WITHOUT_LEADER;
       if (watching) {
-        var unused = client.watch(WatchOptions.of(Keys.all()).from(1));
+        var _ = client.watch(WatchOptions.of(Keys.all()).from(1));
       } else {
-        var unused = client.withTimeout(Duration.ofMinutes(5)).async().get("k");
+        var _ = client.withTimeout(Duration.ofMinutes(5)).async().get("k");
       }
       assertEquals(watching, warnings.await(lonely.url() + ":").contains("watches"));
     }

@@ -224,7 +224,7 @@ final class FollowingMembersTest {
             throw new StackOverflowError("of this test");
           });
       Await.until("a new connection", () -> !guard.connection().equals(first));
-      var unused =
+      var _ =
           RetryingCall.send(
                   guard.connection(),
                   Call.PUT,

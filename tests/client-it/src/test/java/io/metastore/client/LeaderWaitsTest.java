@@ -63,7 +63,7 @@ final class LeaderWaitsTest {
 
   @Test
   void resignationReturnsWhileOnDeposedWaitsForItsThread() throws Exception {
-    var unused = lead(server, HOUR, drained::join);
+    var _ = lead(server, HOUR, drained::join);
     queueNext();
     assertEndsSoon(term.get()::close);
     drained.complete(null);
@@ -134,7 +134,7 @@ final class LeaderWaitsTest {
   @Test
   void storeClosesAlthoughItsLeaderNeverStops() throws Exception {
     Metastore own = Patient.connect(server);
-    var unused = lead(own, TTL, drained::join);
+    var _ = lead(own, TTL, drained::join);
     queueNext();
     own.close();
     assertEndsSoon(own::close);
@@ -145,7 +145,7 @@ final class LeaderWaitsTest {
   void storeWithALeaderClosesSoonAtASilentServer() throws Exception {
     try (Link link = link()) {
       Metastore own = connect(link);
-      var unused = lead(own, HOUR, () -> {});
+      var _ = lead(own, HOUR, () -> {});
       link.setFault(new LinkFault.Cut());
       assertEndsSoon(own::close);
     }
@@ -179,7 +179,7 @@ final class LeaderWaitsTest {
   }
 
   private void queueNext() {
-    var unused = server.election("/leader").join("next", next::complete, () -> {});
+    var _ = server.election("/leader").join("next", next::complete, () -> {});
     Await.until("two queue", () -> server.range(Range.of(Keys.prefix("/leader/"))).count() == 2);
   }
 

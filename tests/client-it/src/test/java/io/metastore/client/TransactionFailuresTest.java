@@ -44,7 +44,7 @@ final class TransactionFailuresTest {
     script.next(
         "txn",
         call -> {
-          var unused = call.call();
+          var _ = call.call();
           throw MetastoreException.of(ErrorCode.TIMEOUT);
         });
   }

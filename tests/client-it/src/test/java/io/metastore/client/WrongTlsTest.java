@@ -94,7 +94,7 @@ final class WrongTlsTest {
   private static void hangUp(ServerSocket port) {
     while (!port.isClosed()) {
       try (Socket client = port.accept()) {
-        int unused = client.getInputStream().read();
+        var _ = client.getInputStream().read();
       } catch (IOException e) {
         // The test has ended, or the client has left.
       }
@@ -120,7 +120,7 @@ final class WrongTlsTest {
     try (Warnings warnings = new Warnings();
         Metastore store = connect("https");
         Watch watch = store.watch(WatchOptions.of(Keys.all()).from(1))) {
-      var unused = warnings.await(UNTRUSTED);
+      var _ = warnings.await(UNTRUSTED);
       awaitReason(UNTRUSTED, () -> store.watch(Keys.all()));
       assertEquals(Optional.empty(), watch.outcome());
     }

@@ -62,7 +62,7 @@ class ElectionDefectsIT {
       answer.complete(null);
       Threads.await("the votes are counted", () -> Threads.waitsForMonitor(winner, a.division));
       // The reply waits for the paused thread.
-      var unused = a.send(heartbeat("c", 2).setPreviousLog(at(2, 0)));
+      var _ = a.send(heartbeat("c", 2).setPreviousLog(at(2, 0)));
       assertEquals("c", a.info().getLeaderId().toString());
       a.timeOut();
     }

@@ -59,7 +59,7 @@ class MembershipDefectsIT {
   void aMemberThatIsBeingRemovedStopsAlthoughItsVoteIsNeeded() throws Exception {
     group.setElectionTimeout(TimeDuration.valueOf(100, TimeUnit.MILLISECONDS));
     Server a = group.start("a", "ab");
-    var unused = a.send(append("b", 1, joint(1, 0, "ab", "b")));
+    var _ = a.send(append("b", 1, joint(1, 0, "ab", "b")));
 
     Defect.shownSoon(() -> !a.info().isAlive(), "FollowerState's check of the configuration");
   }
@@ -138,7 +138,7 @@ class MembershipDefectsIT {
     a.timeOut();
     a.await("the leader is ready", a.info()::isLeaderReady);
     a.store.stallDisk();
-    var unused = a.changeTo("a");
+    var _ = a.changeTo("a");
     Defect.shownSoon(
         () -> {
           a.beat();

@@ -87,7 +87,7 @@ class SnapshotDefectsIT {
     String workaround = "SnapshotInstallationHandler's wait for LogWorkers.drained";
     Server a = group.start("a", "abc");
     a.store.stallDisk();
-    var unused = a.send(append("b", 1, FOUNDERS));
+    var _ = a.send(append("b", 1, FOUNDERS));
     Threads.get(a.store.stalled);
     var pending = a.send(append("b", 1, entry(1, 1)).setPreviousLog(at(1, 0)));
     Defect.shown(install(a, 9), workaround);

@@ -45,7 +45,7 @@ final class EchoServer implements AutoCloseable {
 
   private static void echo(Socket socket) {
     try (socket) {
-      long unused = socket.getInputStream().transferTo(socket.getOutputStream());
+      var _ = socket.getInputStream().transferTo(socket.getOutputStream());
     } catch (IOException e) {
       // The connection was cut.
     }

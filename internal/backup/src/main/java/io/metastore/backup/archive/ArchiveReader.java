@@ -168,7 +168,7 @@ public enum ArchiveReader {
     try {
       var piece = SeriesFiles.after(one.series().files().pieces(), entry.getIndex() - 1);
       if (piece.isPresent()) {
-        var unused =
+        var _ =
             LogPiece.read(piece.get().path(), own -> hashes.add(SeriesWriter.hash(own.getGroup())));
       }
     } catch (BackupException | NoSuchFileException | ColdFileException noEvidence) {

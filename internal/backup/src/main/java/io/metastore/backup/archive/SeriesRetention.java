@@ -50,7 +50,7 @@ public final class SeriesRetention {
           && SeriesLinks.continues(own, old)
           && (!old.origin().hasDescent() || secondsAfter(old, all) >= retention.toSeconds())) {
         // A mount may have kept half of a file.
-        var unused = files.snapshots().getLast().intact();
+        var _ = files.snapshots().getLast().intact();
         removed += removeWhole(old.series());
       }
     }

@@ -89,7 +89,7 @@ public final class SeriesWriter implements Closeable {
       return writer;
     } catch (IOException e) {
       try {
-        int unused = SeriesRetention.removeWhole(series);
+        var _ = SeriesRetention.removeWhole(series);
       } catch (IOException second) {
         e.addSuppressed(second);
       }
@@ -163,7 +163,7 @@ public final class SeriesWriter implements Closeable {
       open.entries().finish(end.build());
       String name = SeriesFiles.piece(complete.getIndex() + 1, last.getIndex(), member);
       try (BackupTarget.Upload upload = series.folder().resolve(name).write()) {
-        long unused = Channels.newInputStream(open.file().position(0)).transferTo(upload);
+        var _ = Channels.newInputStream(open.file().position(0)).transferTo(upload);
         upload.complete();
       }
       close();

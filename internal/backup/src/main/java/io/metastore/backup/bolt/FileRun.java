@@ -31,7 +31,7 @@ final class FileRun {
     this.position = start;
     this.end = end;
     this.buffer = ByteBuffer.allocate(bufferBytes).flip();
-    boolean unused = next();
+    var _ = next();
   }
 
   /** Reads the next key, after the current entry was taken. Returns false if there is none. */

@@ -168,7 +168,7 @@ public final class DatabasePlaceholder {
           StandardCopyOption.REPLACE_EXISTING);
     }
     // That fails if the folder has other files, or is a disk of its own.
-    boolean unused = !Files.isSymbolicLink(wal) && wal.toFile().delete();
+    var _ = !Files.isSymbolicLink(wal) && wal.toFile().delete();
   }
 
   private static boolean isOther(Path file, Path database) throws IOException {

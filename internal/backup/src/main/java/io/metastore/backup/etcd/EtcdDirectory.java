@@ -86,7 +86,7 @@ public final class EtcdDirectory implements Closeable {
           file + " is missing: use another member's directory, or a snapshot");
     }
     // Fails with the right reason if this user may not read it.
-    long unused = Files.size(file);
+    var _ = Files.size(file);
     List<Path> files = walFiles(wal);
     if (files.isEmpty()) {
       throw new BackupException(

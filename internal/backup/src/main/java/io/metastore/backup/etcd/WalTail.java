@@ -84,7 +84,7 @@ final class WalTail {
           granted.put(id, grant);
         }
         case WalRequest.Alarm(AlarmMember alarm, boolean raised) -> {
-          boolean unused = raised ? alarms.add(alarm) : alarms.remove(alarm);
+          var _ = raised ? alarms.add(alarm) : alarms.remove(alarm);
         }
         case WalRequest.Auth(boolean enabled) -> auth = enabled;
       }

@@ -175,7 +175,7 @@ public final class SnapshotFile implements Closeable {
     if (contents instanceof BackupFile own) {
       own.verify();
     } else {
-      var unused = SnapshotStatus.of(this);
+      var _ = SnapshotStatus.of(this);
     }
     return contents.header().getRevision();
   }
@@ -193,7 +193,7 @@ public final class SnapshotFile implements Closeable {
       case ETCD -> {
         try (EtcdFileBuilder file = new EtcdFileBuilder(backup.header(), temporary)) {
           backup.copyTo(file);
-          long unused = file.open().transferTo(out);
+          var _ = file.open().transferTo(out);
         }
       }
     }

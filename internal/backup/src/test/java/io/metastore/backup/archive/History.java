@@ -260,7 +260,7 @@ final class History {
   /** A follower writes for one interval. It then sees the manifests of the leader. */
   private void standIn(ModelCluster cluster, ModelArchive.Look look) {
     archive.open(cluster, FOLLOWER, look);
-    boolean unused = archive.finishPart(cluster, FOLLOWER, look);
+    var _ = archive.finishPart(cluster, FOLLOWER, look);
     archive.review(cluster, FOLLOWER, false);
     cluster.members[FOLLOWER] = null;
   }

@@ -81,7 +81,7 @@ public final class HistorySearch {
     History history = new History();
     for (String text : events) {
       history = after(history, text);
-      boolean unused = holds(history);
+      var _ = holds(history);
     }
     return this;
   }

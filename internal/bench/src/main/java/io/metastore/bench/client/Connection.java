@@ -75,7 +75,7 @@ public final class Connection implements Requester {
       case IDLE, CONNECTING -> channel.notifyWhenStateChanged(state, () -> connect(ready));
       // A channel tells the reason only to a call. An empty get changes nothing if it arrives.
       case TRANSIENT_FAILURE, SHUTDOWN -> {
-        var unused =
+        var _ =
             ask(EtcdMethod.RANGE, new byte[0])
                 .whenComplete(
                     (answer, failure) ->

@@ -151,7 +151,7 @@ public final class ClosedLoop implements Loop {
         return;
       }
       // The future is dropped, as failures of the actions reach onError.
-      var unused = timer.schedule(action, nanos, TimeUnit.NANOSECONDS);
+      var _ = timer.schedule(action, nanos, TimeUnit.NANOSECONDS);
     }
   }
 }

@@ -117,7 +117,7 @@ final class OpenLoopTest {
   @Test
   void aProbeWaitsForAPutThatIsSentLaterAndKeepsTheLongestPause() throws Exception {
     ProbingPuts probe = new ProbingPuts(KEYS, new Values(1, false));
-    var unused = probe.request(0);
+    var _ = probe.request(0);
     try (TaskScope scope = TaskScope.open("test")) {
       scope.forkEvery("old put", Duration.ofMillis(1), () -> probe.error(0, new byte[0]));
       assertThrows(IOException.class, () -> probe.awaitNewPut(BRIEF));

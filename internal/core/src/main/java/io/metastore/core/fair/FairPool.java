@@ -28,7 +28,7 @@ public final class FairPool {
     }
 
     void run() {
-      var unused = result.completeAsync(this::measured, Runnable::run);
+      var _ = result.completeAsync(this::measured, Runnable::run);
     }
 
     private R measured() {
@@ -61,7 +61,7 @@ public final class FairPool {
   /** Runs work, unless its caller leaves first. Fails as {@link ThreadPool#supply} does. */
   public <R> CompletableFuture<R> run(Ticket ticket, Supplier<R> work) {
     Job<R> job = new Job<>(ticket, work);
-    var unused = add(job);
+    var _ = add(job);
     return job.result();
   }
 
@@ -87,7 +87,7 @@ public final class FairPool {
     // A ticket of its own, so that the test does not count as the time of the call.
     Waiter<Job<?>> test = express.add(new Job<>(() -> ticket.flow(), overtake));
     // A test that still waits would keep the result in memory.
-    var unused = job.result().whenComplete((result, failure) -> express.withdraw(test));
+    var _ = job.result().whenComplete((result, failure) -> express.withdraw(test));
     return job.result();
   }
 

@@ -50,7 +50,7 @@ final class CheckpointProposer {
     while (more) {
       more = propose(leadership);
       CountDownLatch answered = new CountDownLatch(1);
-      var unused = allAnswered.get().thenRun(answered::countDown);
+      var _ = allAnswered.get().thenRun(answered::countDown);
       if (!answered.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
         return false;
       }
@@ -62,14 +62,14 @@ final class CheckpointProposer {
   private boolean propose(Leadership leadership) {
     CompletableFuture<Void> answered = new CompletableFuture<>();
     // Before the leases are marked, because a renewal may find the mark at once.
-    var unusedAll = allAnswered.updateAndGet(earlier -> CompletableFuture.allOf(earlier, answered));
+    var _ = allAnswered.updateAndGet(earlier -> CompletableFuture.allOf(earlier, answered));
     List<LeaseCheckpoint> due =
         leadership.deadlines().takeCheckpoints(clock.getAsLong(), CHECKPOINTS_PER_PROPOSAL_MAX);
     if (due.isEmpty()) {
       answered.complete(null);
     } else {
       // If this checkpoint is lost, the next one replaces it.
-      var unused =
+      var _ =
           consensus
               .log()
               .propose(proposal(leadership, due), PROPOSE_TIMEOUT)

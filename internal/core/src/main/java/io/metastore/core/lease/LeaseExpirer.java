@@ -354,7 +354,7 @@ public final class LeaseExpirer {
             .setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(id))
             .build();
     revokesPending.incrementAndGet();
-    var unused =
+    var _ =
         consensus
             .log()
             .propose(proposal, PROPOSE_TIMEOUT)

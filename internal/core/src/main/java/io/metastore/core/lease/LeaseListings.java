@@ -46,7 +46,7 @@ final class LeaseListings {
     try {
       if (running) {
         waiting.add(caller);
-        var unused = timer.limit(ids, timeout);
+        var _ = timer.limit(ids, timeout);
         return result;
       }
       running = true;
@@ -67,10 +67,10 @@ final class LeaseListings {
     CompletableFuture<List<Long>> list =
         CompletableFuture.completedFuture(longest).thenCompose(source);
     for (Caller caller : round) {
-      var unused =
+      var _ =
           list.thenApply(caller.ids()::complete).exceptionally(caller.ids()::completeExceptionally);
     }
-    var unused =
+    var _ =
         CompletableFuture.allOf(
                 round.stream().map(Caller::done).toArray(CompletableFuture<?>[]::new))
             .whenComplete((done, failure) -> runNext());

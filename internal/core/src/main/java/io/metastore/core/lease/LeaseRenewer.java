@@ -101,7 +101,7 @@ public final class LeaseRenewer {
     if (current.isDone() || renewed.isDone()) {
       return;
     }
-    var unused =
+    var _ =
         timer
             .limit(current.copy(), OWN_CHECK_WAIT)
             .whenComplete(
@@ -254,7 +254,7 @@ public final class LeaseRenewer {
 
     /** Makes the failure of a step the failure of the call. */
     private void failWith(CompletableFuture<Void> step) {
-      var unused =
+      var _ =
           step.exceptionally(
               failure -> {
                 result.completeExceptionally(Failures.cause(failure));
@@ -273,7 +273,7 @@ public final class LeaseRenewer {
       return current;
     }
     CompletableFuture<Void> next = timer.delay(RETRY_INTERVAL);
-    var unused = expirer.nextChange().thenRun(() -> next.complete(null));
+    var _ = expirer.nextChange().thenRun(() -> next.complete(null));
     tick = next;
     return next;
   }

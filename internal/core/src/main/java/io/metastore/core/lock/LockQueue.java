@@ -87,7 +87,7 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
   <R> CompletableFuture<R> contend(
       long lease, @Nullable ByteString value, ErrorCode lost, Function<Turn, R> response) {
     CompletableFuture<R> result = new CompletableFuture<>();
-    var unused =
+    var _ =
         lease(lease)
             .thenCompose(id -> enter(id, value))
             .thenCompose(new Call<>(this, value, lost, response, result)::await)
@@ -260,7 +260,7 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
   private CompletableFuture<WatchResponse> first(
       CompletableFuture<?> result, WatchCreateRequest... watches) {
     KeyEvents events = KeyEvents.open(store, watches);
-    var unused = result.whenComplete((response, failure) -> events.close());
+    var _ = result.whenComplete((response, failure) -> events.close());
     return events.next().whenComplete((event, failure) -> events.close());
   }
 
@@ -276,7 +276,7 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
    * permissions may have changed. A place that cannot be given up ends with its lease.
    */
   private void leave(Place place, int attempt) {
-    var unused =
+    var _ =
         store
             .as(Identity.TRUSTED)
             .txn(undoing(place), timeout)
@@ -314,7 +314,7 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
 
   private void leaveLater(Place place, int attempt, Throwable failure) {
     if (attempt < LEAVE_ATTEMPTS_MAX && mayPass(failure)) {
-      var unused =
+      var _ =
           timer
               .delay(LEAVE_PAUSE)
               .whenComplete(

@@ -88,7 +88,7 @@ public final class Observation {
   }
 
   private CompletableFuture<LeaderResponse> report(ResponseHeader header, KeyValue leader) {
-    var unused =
+    var _ =
         watch(
             WatchCreateRequest.newBuilder()
                 .setKey(leader.getKey())

@@ -64,7 +64,7 @@ public final class QuotaRecounter {
   public CompletableFuture<Boolean> whenCounted(Duration waitMax) {
     CompletableFuture<Boolean> counted = new CompletableFuture<>();
     waiting.add(counted);
-    var unused = counted.thenRun(() -> waiting.removeIf(CompletableFuture::isDone));
+    var _ = counted.thenRun(() -> waiting.removeIf(CompletableFuture::isDone));
     chore.wake();
     return timer.limit(counted, waitMax, false);
   }

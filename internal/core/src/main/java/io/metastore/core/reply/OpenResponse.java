@@ -171,7 +171,7 @@ public final class OpenResponse<R extends Message> implements AutoCloseable {
   /** Sets an action for the case that the member ends the response. The action must not block. */
   public void onDrop(Runnable action) {
     if (owner != null) {
-      var unused = owner.dropped().thenRun(action);
+      var _ = owner.dropped().thenRun(action);
     }
   }
 

@@ -121,7 +121,7 @@ final class CatchUp {
       return;
     }
     for (LaggingWatcher one : behind) {
-      int unused = step(Arrays.asList(new LaggingWatcher(one.watch, one.at)));
+      var _ = step(Arrays.asList(new LaggingWatcher(one.watch, one.at)));
     }
   }
 

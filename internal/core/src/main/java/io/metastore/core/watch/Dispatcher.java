@@ -200,7 +200,7 @@ final class Dispatcher {
     if (position < through) {
       synced.clear(
           subscriber -> {
-            var unused = subscriber.taken(); // the events of a section that has failed
+            var _ = subscriber.taken(); // the events of a section that has failed
             lag(subscriber.watch());
           });
       position = through;

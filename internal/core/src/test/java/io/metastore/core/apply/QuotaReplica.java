@@ -130,7 +130,7 @@ final class QuotaReplica implements AutoCloseable, LocalProposals {
     StorageEngine filled = provider.open(StorageOptions.of(next));
     try (StoreWriter writer = new StoreWriter(filled, header)) {
       backup.copyTo(writer);
-      var unused = writer.finish();
+      var _ = writer.finish();
     }
     found(next, filled, jumps);
   }
@@ -142,13 +142,13 @@ final class QuotaReplica implements AutoCloseable, LocalProposals {
     engine.checkpoint(checkpoint);
     provider.restore(checkpoint, next);
     StorageEngine restored = provider.open(StorageOptions.of(next));
-    var unused = StoreAdoption.run(restored, header);
+    var _ = StoreAdoption.run(restored, header);
     found(next, restored, jumps);
   }
 
   private void found(Path next, StorageEngine restored, boolean jumps) {
     if (jumps) {
-      var unused = RevisionJump.now(restored, 0, 0, 1 << 17, /* knowsGaps= */ true);
+      var _ = RevisionJump.now(restored, 0, 0, 1 << 17, /* knowsGaps= */ true);
     }
     continueIn(next, restored);
   }

@@ -24,7 +24,7 @@ final class PlacesTest {
   @Test
   void aPoolOfConnectionsLeavesAPlaceToOthers() {
     for (int i = 0; i < 100; i++) {
-      var unused = places.request(new Flow("pool", i), 4);
+      var _ = places.request(new Flow("pool", i), 4);
     }
     assertEquals(16, pool.bytes());
     assertTrue(request(4).granted().isDone());
@@ -51,7 +51,7 @@ final class PlacesTest {
   @Test
   void onlyAFirstPlaceIsBorrowedAndOnlyFromALenderWithRoom() {
     for (int i = 0; i < 10; i++) {
-      var unused = places.request(new Flow("proxy", "greedy"), 4);
+      var _ = places.request(new Flow("proxy", "greedy"), 4);
     }
     assertEquals(0, lender.bytes());
     lender.add(93);
@@ -66,7 +66,7 @@ final class PlacesTest {
   void othersUseAllTheRoomThatAWaitingPoolLeaves() {
     Places many = new Places(MemoryPool.of(32), lender, 1);
     for (int i = 0; i < 100; i++) {
-      var unused = many.request(new Flow("pool", i), 1);
+      var _ = many.request(new Flow("pool", i), 1);
     }
     for (int other = 0; other < 4; other++) {
       assertTrue(many.request(new Flow(other, ""), 1).granted().isDone(), "caller " + other);

@@ -161,7 +161,7 @@ final class KeyIndexTest {
           pass.ifPresent(running -> step(store, running));
         }
         if (random.nextInt(30) == 0) {
-          var unused = store.propose(StoreUnderTest.compaction(revision(store)));
+          var _ = store.propose(StoreUnderTest.compaction(revision(store)));
           store.purgeStep(1 + random.nextInt(500));
         } else if (random.nextInt(100) == 0) {
           store.restart();

@@ -92,7 +92,7 @@ final class LeaseExpirerTest {
       change.setExpected(StoredSeal.of(view.view()));
     }
     var command = Proposal.newBuilder().setMember(MemberCommand.newBuilder().setSeal(change));
-    var unused = LeaseRig.now(rig.consensus.propose(command.build(), LeaseRig.TIMEOUT));
+    var _ = LeaseRig.now(rig.consensus.propose(command.build(), LeaseRig.TIMEOUT));
     rig.check();
   }
 

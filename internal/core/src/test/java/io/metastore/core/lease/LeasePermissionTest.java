@@ -68,8 +68,7 @@ final class LeasePermissionTest {
   }
 
   private void change(AuthCommand.Builder command) {
-    var unused =
-        rig.consensus.propose(Proposal.newBuilder().setAuth(command).build(), TIMEOUT).join();
+    var _ = rig.consensus.propose(Proposal.newBuilder().setAuth(command).build(), TIMEOUT).join();
   }
 
   private void grant(Permission.Type type, String key) {

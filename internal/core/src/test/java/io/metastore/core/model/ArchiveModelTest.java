@@ -110,7 +110,7 @@ final class ArchiveModelTest {
 
     private void snapshot(PublishedView view) throws IOException {
       long index = view.state().appliedIndex();
-      var unused =
+      var _ =
           new SeriesSnapshots(series, MEMBER).add(new StoreSource(view, CLUSTER).forArchive(index));
     }
 

@@ -105,7 +105,7 @@ final class BackupModelTest {
   private static void write(BackupSource source, StorageEngine to) throws IOException {
     try (StoreWriter writer = new StoreWriter(to, source.header())) {
       source.copyTo(writer);
-      var unused = writer.finish();
+      var _ = writer.finish();
     }
   }
 }

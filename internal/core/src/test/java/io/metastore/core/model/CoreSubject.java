@@ -60,7 +60,7 @@ final class CoreSubject implements Subject {
     for (Command command : drain) {
       futures.add(start(command));
       if (futures.size() == 1 && ++drains % DRAINS_PER_RAISE == 0) {
-        var unused = member.log().propose(Texts.finalizeUpgrade(), TIMEOUT);
+        var _ = member.log().propose(Texts.finalizeUpgrade(), TIMEOUT);
       }
     }
     member.log().drain();

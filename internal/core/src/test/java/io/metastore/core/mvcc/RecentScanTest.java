@@ -60,7 +60,7 @@ final class RecentScanTest {
         store.doneTogether(Stream.generate(this::change).limit(round == 1 ? 500 : 10).toList());
         if (round % 40 == 0) {
           store.done(StoreUnderTest.compaction(store.stateMachine().state().revision() - 3));
-          var unused = store.purgeStep(1 + random.nextInt(200));
+          var _ = store.purgeStep(1 + random.nextInt(200));
         }
         try (PublishedView view = store.view()) {
           KeyRange range =

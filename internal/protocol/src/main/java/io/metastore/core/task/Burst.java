@@ -23,7 +23,7 @@ public final class Burst {
 
   /** Does work as a burst, or as a part of the running one. */
   public static void run(Runnable work) {
-    int unused =
+    var _ =
         call(
             () -> {
               work.run();

@@ -119,7 +119,7 @@ public final class ScopeTimer implements Executor {
    * @param cancellation completes if the action is no longer wanted
    */
   public void runAfter(Duration delay, CompletableFuture<Void> cancellation, Runnable action) {
-    var unused = schedule(cancellation, delay, action);
+    var _ = schedule(cancellation, delay, action);
   }
 
   /** Returns true once the timer has ended with its scope. */
@@ -153,7 +153,7 @@ public final class ScopeTimer implements Executor {
   @Override
   public void execute(Runnable action) {
     if (!tryExecute(action)) {
-      var unused = schedule(new CompletableFuture<>(), Duration.ZERO, action);
+      var _ = schedule(new CompletableFuture<>(), Duration.ZERO, action);
     }
   }
 
@@ -192,7 +192,7 @@ public final class ScopeTimer implements Executor {
     long nanos = Math.clamp(TimeUnit.NANOSECONDS.convert(delay), 0, DELAY_NANOS_MAX);
     Due due = new Due(now() + nanos, lastNumber.incrementAndGet());
     pending.put(due, action);
-    var unused = future.whenComplete((done, failure) -> pending.remove(due));
+    var _ = future.whenComplete((done, failure) -> pending.remove(due));
     // Read after the put: either this thread sees the end, or the timer's task sees the action.
     if (!ended) {
       setAlarm(due.nanos());
@@ -260,7 +260,7 @@ public final class ScopeTimer implements Executor {
         if (alarmNanos == NO_ALARM) {
           alarmSet.await();
         } else {
-          long unused = alarmSet.awaitNanos(alarmNanos - now);
+          var _ = alarmSet.awaitNanos(alarmNanos - now);
         }
       }
       alarmNanos = NO_ALARM;

@@ -338,7 +338,7 @@ public final class TaskScope implements AutoCloseable {
   @Override
   public void close() {
     cancel();
-    boolean unused = awaitEnd(ChronoUnit.FOREVER.getDuration());
+    var _ = awaitEnd(ChronoUnit.FOREVER.getDuration());
     lock.lock();
     try {
       if (unreported) {

@@ -38,7 +38,7 @@ public final class TimedCall {
     } finally {
       // Closing the scope would wait for a thread that no interrupt reaches.
       scope.cancel();
-      boolean unused = scope.awaitEnd(CANCEL_MAX);
+      var _ = scope.awaitEnd(CANCEL_MAX);
     }
   }
 }

@@ -74,7 +74,7 @@ final class Certificates {
           found.add(authority);
         }
       } catch (CertificateException e) {
-        var unused = essentials(file, block, e);
+        var _ = essentials(file, block, e);
         reason = unreadable(file, e);
         flaws.serious(reason);
       }

@@ -66,7 +66,7 @@ final class EncryptedKey {
     try {
       byte[] key = cipher.doFinal(encrypted);
       // With some wrong passwords the padding is right all the same.
-      var unused = part(Der.parts(key), 2);
+      var _ = part(Der.parts(key), 2);
       return new PemBlock("PRIVATE KEY", false, key);
     } catch (GeneralSecurityException | IOException e) {
       throw new TlsException(file, "cannot be decrypted with the given password");

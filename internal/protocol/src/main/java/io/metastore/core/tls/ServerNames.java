@@ -42,7 +42,7 @@ public final class ServerNames {
       return true;
     }
     try {
-      var unused = new SNIHostName(host.replaceFirst("\\.$", ""));
+      var _ = new SNIHostName(host.replaceFirst("\\.$", ""));
       return true;
     } catch (IllegalArgumentException e) {
       return false;

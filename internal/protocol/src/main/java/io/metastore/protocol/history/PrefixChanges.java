@@ -100,7 +100,7 @@ public record PrefixChanges(List<Change> changes, long next, long oldestRevision
   /** Returns false for etcd, which has no origins, and takes minutes to split a large revision. */
   private static boolean hasQuickFragments(Metastore store, Keys keys) {
     try {
-      var unused = store.origins(keys, List.of(1L));
+      var _ = store.origins(keys, List.of(1L));
       return true;
     } catch (RefusedException e) {
       if (e.code() != ErrorCode.NOT_CAPABLE) {

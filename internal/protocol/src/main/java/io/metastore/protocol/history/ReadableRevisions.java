@@ -33,7 +33,7 @@ public record ReadableRevisions(Metastore store, Bytes key) {
     }
     // Only the end of a watch names that revision.
     try (Watch watch = store.watch(WatchOptions.of(Keys.one(key)).from(revision))) {
-      var unused = watch.poll(ANSWER_MAX);
+      var _ = watch.poll(ANSWER_MAX);
       return switch (watch.outcome().orElseThrow(() -> MetastoreException.of(ErrorCode.TIMEOUT))) {
         case WatchOutcome.Compacted compacted -> compacted.revision();
         case WatchOutcome.Closed unusedClosed -> throw MetastoreException.of(ErrorCode.STOPPED);

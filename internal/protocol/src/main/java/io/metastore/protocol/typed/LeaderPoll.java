@@ -40,7 +40,7 @@ final class LeaderPoll implements Administration.Listening {
     LeaderPoll poll = new LeaderPoll(calls, listener);
     poll.own.forkRetrying("leader-listener", poll::run);
     // Not awaited: the listener may be the one that closes the store.
-    var unused = poll.closed.thenRun(poll.own::cancel);
+    var _ = poll.closed.thenRun(poll.own::cancel);
     try {
       store.completeAtCancel(poll.closed);
     } catch (IllegalStateException e) {

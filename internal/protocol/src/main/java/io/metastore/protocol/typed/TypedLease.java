@@ -66,7 +66,7 @@ final class TypedLease implements Lease, RenewedLease {
 
   /** Renews the lease until it or the timer ends. Does not block. */
   void keepAlive(ScopeTimer timer) {
-    var unused = renewAt(timer, asked + interval());
+    var _ = renewAt(timer, asked + interval());
   }
 
   private long interval() {
@@ -104,7 +104,7 @@ final class TypedLease implements Lease, RenewedLease {
     Duration timeout = Duration.ofNanos(Math.max(1, left()));
     // The next renewal does not wait for a slow answer, which still counts when it arrives.
     CompletableFuture<Void> next = renewAt(timer, sent + interval());
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(LeaseKeepAliveRequest.newBuilder().setID(id).build())
             .thenCompose(request -> port.call(Call.LEASE_KEEP_ALIVE, request, timeout))
             .thenAccept(renewed -> extend(sent, renewed.getTTL()))
@@ -115,7 +115,7 @@ final class TypedLease implements Lease, RenewedLease {
                         .addKeyValue("id", hex())
                         .addKeyValue("because", failure.toString())
                         .log("lease not renewed");
-                    var unusedRetry = renewAt(timer, sent + RETRY.toNanos());
+                    var _ = renewAt(timer, sent + RETRY.toNanos());
                   }
                 });
   }

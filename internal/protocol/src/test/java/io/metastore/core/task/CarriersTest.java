@@ -69,7 +69,7 @@ final class CarriersTest {
               Stall.enter();
             });
       }
-      boolean unused = begun.await(1, TimeUnit.MINUTES);
+      var _ = begun.await(1, TimeUnit.MINUTES);
       Runtime.getRuntime().halt((int) begun.getCount());
     }
   }

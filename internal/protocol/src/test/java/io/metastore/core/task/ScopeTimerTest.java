@@ -183,7 +183,7 @@ final class ScopeTimerTest {
     CountDownLatch blocked = new CountDownLatch(1);
     AtomicBoolean ended = new AtomicBoolean();
     CompletableFuture<Void> first = new CompletableFuture<>();
-    var unused =
+    var _ =
         first.whenComplete(
             (done, failure) -> {
               blocked.countDown();

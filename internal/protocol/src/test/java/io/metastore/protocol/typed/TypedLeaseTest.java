@@ -81,7 +81,7 @@ final class TypedLeaseTest {
     var slow = (StorePort) Proxy.newProxyInstance(types[0].getClassLoader(), types, slowGrant);
     try (var store =
         new TypedMetastore(slow, TTL, List.of(), new CompletableFuture<>(), () -> {})) {
-      var unused = store.lease(Duration.ofSeconds(1));
+      var _ = store.lease(Duration.ofSeconds(1));
       assertTrue(calls.contains(Call.LEASE_KEEP_ALIVE), calls::toString);
     }
   }

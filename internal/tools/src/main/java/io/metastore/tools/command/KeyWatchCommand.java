@@ -90,7 +90,7 @@ final class KeyWatchCommand extends ConnectedCommand {
   private boolean isInTouch(Metastore store) {
     try {
       Keys first = Keys.one(selection.bytes().isEmpty() ? Bytes.of("\0") : selection.bytes());
-      var unused = store.range(Range.of(first).countOnly());
+      var _ = store.range(Range.of(first).countOnly());
       return true;
     } catch (MetastoreException e) {
       return e instanceof RefusedException;

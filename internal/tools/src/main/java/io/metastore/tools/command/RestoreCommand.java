@@ -78,7 +78,7 @@ final class RestoreCommand extends ConnectedCommand {
   @Override
   int run(Metastore store) throws IOException {
     if (!consent.isDryRun()) {
-      var unused = all.check(selection.keys());
+      var _ = all.check(selection.keys());
     }
     if (from != null) {
       return restoreFrom(store, from);

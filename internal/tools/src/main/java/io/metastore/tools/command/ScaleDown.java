@@ -122,7 +122,7 @@ final class ScaleDown {
       try {
         if (index == 0) {
           // A linearizable call first, so that the index covers all acknowledged writes.
-          var unused = store.admin().members();
+          var _ = store.admin().members();
           index = store.status().raft().appliedIndex();
         }
         Map<ClusterMember, StatusReport> reports = store.admin().memberStatuses();

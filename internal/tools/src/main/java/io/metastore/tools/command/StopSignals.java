@@ -106,7 +106,7 @@ final class StopSignals implements AutoCloseable {
     lock.lock();
     try {
       interrupts = false;
-      boolean unused = Thread.interrupted();
+      var _ = Thread.interrupted();
     } finally {
       lock.unlock();
     }

@@ -51,7 +51,7 @@ final class EncodedResponse {
     try {
       CodedInputStream fields = rest.newCodedInput();
       while (!fields.isAtEnd() && fields.getTotalBytesRead() < EventPieces.BYTES_MAX) {
-        boolean unused = fields.skipField(fields.readTag());
+        var _ = fields.skipField(fields.readTag());
       }
       int end = fields.getTotalBytesRead();
       WatchResponse.Builder part = WatchResponse.newBuilder().mergeFrom(rest.substring(0, end));

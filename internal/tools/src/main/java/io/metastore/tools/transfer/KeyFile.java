@@ -90,7 +90,7 @@ public record KeyFile(
    * @param progress gets the number of characters that are read, which is about that of the bytes
    */
   public void read(Consumer<Entry> entries, LongConsumer progress) throws IOException {
-    var unused = parse(entries, progress);
+    var _ = parse(entries, progress);
   }
 
   private List<String> parse(Consumer<Entry> entries, LongConsumer progress) throws IOException {

@@ -49,7 +49,7 @@ public final class WholeFile {
       UnixFile replaced = UnixFile.of(target).orElse(null);
       if (replaced != null
           && UnixFile.of(folder).filter(above -> above.user() == replaced.user()).isPresent()) {
-        boolean unused = replaced.takeFromRoot(part);
+        var _ = replaced.takeFromRoot(part);
       }
       DurableFiles.rename(part, target);
     } finally {

@@ -108,7 +108,7 @@ final class GrpcNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
     public void end() {
       ChannelHandlerContext first = channel.pipeline().firstContext();
       if (first != null && channel.isOpen()) {
-        var unused = first.close();
+        var _ = first.close();
       }
     }
   }
@@ -146,7 +146,7 @@ final class GrpcNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
               .eventLoop()
               .schedule(
                   endStranger, IncomingConnection.GREETING_MAX.toNanos(), TimeUnit.NANOSECONDS);
-      var unused =
+      var _ =
           channel
               .closeFuture()
               .addListener(
@@ -225,7 +225,7 @@ final class GrpcNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
         caller.refused(reason);
       }
       caller = null;
-      var unused =
+      var _ =
           ctx.writeAndFlush(Unpooled.copiedBuffer(answer)).addListener(ChannelFutureListener.CLOSE);
     }
 
@@ -247,7 +247,7 @@ final class GrpcNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
     /** Closes a connection whose TLS has failed. The reason is already in the log. */
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-      var unused = ctx.close();
+      var _ = ctx.close();
     }
   }
 }

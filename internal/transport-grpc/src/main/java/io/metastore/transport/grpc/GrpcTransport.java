@@ -43,8 +43,7 @@ final class GrpcTransport implements PeerTransport {
 
   /** Closes event loops with their sockets, and waits for that. */
   static void close(EventLoopGroup loops) {
-    var unused =
-        loops.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS).awaitUninterruptibly();
+    var _ = loops.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 
   @Override

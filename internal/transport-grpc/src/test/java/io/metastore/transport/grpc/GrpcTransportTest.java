@@ -177,7 +177,7 @@ final class GrpcTransportTest {
   @Test
   void thePortKnowsWhichMembersAreConnected() throws Exception {
     try (SerialConnection connection = ends.connect(ends.grpc(CLIENT))) {
-      var unused = connection.peer();
+      var _ = connection.peer();
       listener.callers().awaitChange();
       assertEquals(Set.of(CLIENT.member()), listener.callers().connectedSince().keySet());
     }

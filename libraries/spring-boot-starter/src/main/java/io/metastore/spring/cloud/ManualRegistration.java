@@ -49,7 +49,7 @@ final class ManualRegistration implements BeanPostProcessor {
 
   /** Runs an action just before the application writes its key, or at once if it has done so. */
   void whenSeen(Runnable action) {
-    var unused = seen.thenRun(action);
+    var _ = seen.thenRun(action);
   }
 
   @Override

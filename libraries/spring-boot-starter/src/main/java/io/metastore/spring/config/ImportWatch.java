@@ -120,7 +120,7 @@ final class ImportWatch {
       } catch (RuntimeException | Error e) {
         reportOutage(e instanceof MetastoreException ? e.getMessage() : e.toString());
         // Only stop() ends the loop. An interrupt that stayed would fail each further attempt.
-        boolean unused = Thread.interrupted();
+        var _ = Thread.interrupted();
         if (isWanted()) {
           LockSupport.parkNanos(PAUSE.toNanos());
         }
@@ -158,7 +158,7 @@ final class ImportWatch {
         new PrefixCache.Listener() {
           @Override
           public void changed(PrefixCache.Change change) {
-            var unused = blockage();
+            var _ = blockage();
             waitingSince.compareAndSet(null, System.nanoTime());
             changes.release();
           }

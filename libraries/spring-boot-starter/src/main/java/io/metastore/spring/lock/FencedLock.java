@@ -36,12 +36,12 @@ public final class FencedLock implements Lock {
 
   @Override
   public void lock() {
-    boolean unused = acquireUninterruptibly(FOREVER_NANOS);
+    var _ = acquireUninterruptibly(FOREVER_NANOS);
   }
 
   @Override
   public void lockInterruptibly() throws InterruptedException {
-    boolean unused = acquire(FOREVER_NANOS);
+    var _ = acquire(FOREVER_NANOS);
   }
 
   @Override

@@ -53,7 +53,7 @@ final class TlsBundle implements ApplicationListener<ContextRefreshedEvent> {
   @Override
   public void onApplicationEvent(ContextRefreshedEvent event) {
     if (event.getApplicationContext().equals(context)) {
-      boolean unused = follow();
+      var _ = follow();
     }
   }
 

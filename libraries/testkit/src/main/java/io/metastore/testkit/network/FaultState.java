@@ -67,7 +67,7 @@ final class FaultState {
             if (left <= 0) {
               return;
             }
-            long unused = changed.awaitNanos(left);
+            var _ = changed.awaitNanos(left);
           }
           case LinkFault.Silence silence -> changed.await();
           case LinkFault.OneWay oneWay -> {
@@ -78,7 +78,7 @@ final class FaultState {
           }
           // The reset of the connection interrupts this thread soon.
           case LinkFault.Cut cut -> {
-            boolean unused = changed.await(1, TimeUnit.SECONDS);
+            var _ = changed.await(1, TimeUnit.SECONDS);
           }
         }
       }

@@ -97,7 +97,7 @@ public final class ConnectivityMonitor {
     long term = division.getInfo().getCurrentTerm();
     RaftPeerId leader = callingLeader(division.getInfo());
     if (leader == null && !asksForVotes(division)) {
-      boolean unused = reachesMajority(division, null);
+      var _ = reachesMajority(division, null);
     }
     if (leader != null && peers.isConnected(leader) && hangs(division, leader)) {
       suspectTerm = term;
@@ -155,7 +155,7 @@ public final class ConnectivityMonitor {
 
   private static boolean endsWithin(Future<byte[]> ping, long millis) throws InterruptedException {
     try {
-      var unused = ping.get(millis, TimeUnit.MILLISECONDS);
+      var _ = ping.get(millis, TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       LOG.debug("no answer from the leader", e);
     }
@@ -196,7 +196,7 @@ public final class ConnectivityMonitor {
   /** Tries a new connection, because an open one repeats no introduction and may be broken. */
   private boolean reaches(RaftPeerId member) {
     try (SerialConnection probe = peers.probe(member)) {
-      var unused = probe.peer();
+      var _ = probe.peer();
       return true;
     } catch (IOException | RuntimeException e) {
       // The handshake reads the store, which may be closed already.

@@ -96,7 +96,7 @@ public final class ElectionRequests {
     BlockingQueue<Asked> ended = new LinkedBlockingQueue<>();
     for (RequestVoteRequestProto request : requests) {
       Asked asked = new Asked(request, send(RequestKind.VOTE, request.getServerRequest(), request));
-      var unused = asked.answer().whenComplete((answer, failure) -> ended.add(asked));
+      var _ = asked.answer().whenComplete((answer, failure) -> ended.add(asked));
     }
     List<RequestVoteReplyProto> replies = new ArrayList<>();
     List<RaftPeerId> answered = new ArrayList<>();

@@ -132,7 +132,7 @@ public final class LeaderFailureDetector {
     SerialConnection probe =
         new SerialConnection(peers.target(leader), peers.settings().own(), max, max);
     try (probe) {
-      var unused = probe.peer();
+      var _ = probe.peer();
       return false;
     } catch (IOException e) {
       LOG.debug("no greeting from the leader {}", leader, e);

@@ -44,7 +44,7 @@ public final class LogReplay {
             last,
             entry -> {
               if (entry.hasStateMachineLogEntry()) {
-                int unused = store.apply(List.of(commit(entry)));
+                var _ = store.apply(List.of(commit(entry)));
               }
             });
   }
@@ -61,7 +61,7 @@ public final class LogReplay {
         LogFiles.read(LogFiles.folder(directory.log(), directory.identity().clusterId()))
             .lastEntry();
     if (last.getIndex() > store.state().appliedIndex()) {
-      int unused = store.apply(List.of(new Commit(last.getIndex(), last.getTerm(), List.of())));
+      var _ = store.apply(List.of(new Commit(last.getIndex(), last.getTerm(), List.of())));
     }
   }
 

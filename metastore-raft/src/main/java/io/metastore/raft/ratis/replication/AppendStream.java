@@ -143,7 +143,7 @@ final class AppendStream {
     Sent sent = new Sent(first, encoded.length, window.add(encoded.length), sender.confirmations());
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     // Before the request, or a quick answer would be handled here, under the lock.
-    var unused = answer.whenComplete((body, failure) -> answered(sent, body, failure));
+    var _ = answer.whenComplete((body, failure) -> answered(sent, body, failure));
     connection.ask(RequestKind.APPEND, encoded, EntrySender.ANSWER_MAX, answer);
     return true;
   }

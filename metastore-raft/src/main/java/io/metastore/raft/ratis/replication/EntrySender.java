@@ -108,7 +108,7 @@ public final class EntrySender extends LogAppenderBase {
     if (!isReplica() && getLeaderState().isFollowerBootstrapping(getFollower())) {
       // A new member begins with a snapshot. The notice stays due after Ratis has dropped this
       // mark.
-      var unused = notices.due();
+      var _ = notices.due();
     }
     ConfigurationChanges.skipCatchUp(getLeaderState(), getFollower());
     super.start();
@@ -153,7 +153,7 @@ public final class EntrySender extends LogAppenderBase {
       await(peers.settings().silenceMax());
       return;
     }
-    boolean unused = progress.forgetIfReplaced();
+    var _ = progress.forgetIfReplaced();
     long end = followerEnd.getAndSet(RaftLog.INVALID_LOG_INDEX);
     if (end != RaftLog.INVALID_LOG_INDEX) {
       getFollower().setNextIndex(getNextIndexForInconsistency(getFollower().getNextIndex(), end));
@@ -295,7 +295,7 @@ public final class EntrySender extends LogAppenderBase {
 
   /** Pauses, also if there are new entries. */
   private void pause(Duration length) throws InterruptedException {
-    boolean unused = stopped.await(length.toNanos(), TimeUnit.NANOSECONDS);
+    var _ = stopped.await(length.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   private void await(Duration max) throws InterruptedException {

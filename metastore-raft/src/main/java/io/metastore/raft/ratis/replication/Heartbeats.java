@@ -113,7 +113,7 @@ public final class Heartbeats {
         } else {
           putBack(wanted);
         }
-        boolean unused = triggered.tryAcquire(interval, TimeUnit.NANOSECONDS);
+        var _ = triggered.tryAcquire(interval, TimeUnit.NANOSECONDS);
       } catch (IOException | RuntimeException e) {
         // Also a failure of Ratis while the leadership ends must not end the heartbeats of
         // others.
@@ -124,7 +124,7 @@ public final class Heartbeats {
         putBack(wanted);
         sender.onSilence();
         // A read must not shorten it: a member that is down would be tried without a pause.
-        boolean unused = stopped.await(RETRY_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = stopped.await(RETRY_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
         if (sender.isReplica()) {
           backOff();
         }
@@ -183,7 +183,7 @@ public final class Heartbeats {
         // Two leaders of one term: the next introduction finds the one that runs on a copy.
         connection.close();
       }
-      boolean unused = sender.onFollowerTerm(reply.getTerm());
+      var _ = sender.onFollowerTerm(reply.getTerm());
       return false;
     }
     if (reply.getResult() == AppendResult.INCONSISTENCY) {
@@ -203,7 +203,7 @@ public final class Heartbeats {
   /** Records the answer of a replica, which affects neither other senders nor elections. */
   private void acceptedByReplica(long sentNanos, long commitIndex) {
     boolean returned = accepted == null;
-    boolean unused = sender.getFollower().updateCommitIndex(commitIndex);
+    var _ = sender.getFollower().updateCommitIndex(commitIndex);
     accepted = new Accepted(sentNanos, false);
     backoff.reset();
     if (returned) {

@@ -117,7 +117,7 @@ final class RatisLocalLog implements LocalLog {
     if (!division.getInfo().isAlive()) {
       return; // this member stops
     }
-    var unused =
+    var _ =
         lock.runOwn(
             division,
             term,

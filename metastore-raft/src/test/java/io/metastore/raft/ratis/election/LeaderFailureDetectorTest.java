@@ -63,7 +63,7 @@ class LeaderFailureDetectorTest {
     division = member.division();
     leader = connect(LEADER);
     candidate = connect(CANDIDATE);
-    var unused = Nodes.get(member.append(entries(LEADER, 1, entry(1, 0), entry(1, LAST))));
+    var _ = Nodes.get(member.append(entries(LEADER, 1, entry(1, 0), entry(1, LAST))));
   }
 
   @AfterEach
@@ -80,7 +80,7 @@ class LeaderFailureDetectorTest {
             LocalPeer.unsecured(greeting(from)),
             Nodes.TIMEOUT,
             Nodes.TIMEOUT);
-    var unused = connection.peer();
+    var _ = connection.peer();
     Await.until("connected", () -> Callers.of(division).contains(from));
     return connection;
   }

@@ -41,7 +41,7 @@ final class StalledVoterTest {
   @BeforeEach
   void follow() throws Exception {
     member = new LoneFollower(temp, false, true);
-    var unused = Nodes.get(member.append(entries(2, 1, entry(1, 0))));
+    var _ = Nodes.get(member.append(entries(2, 1, entry(1, 0))));
   }
 
   @AfterEach
@@ -81,7 +81,7 @@ final class StalledVoterTest {
 
   @Test
   void aStalledMemberConfirmsALaterLeaderWithoutEnteringItsTerm() throws Exception {
-    var unused = Stalls.begin(member.disks.log());
+    var _ = Stalls.begin(member.disks.log());
     AppendEntriesReplyProto reply = heartbeat(entries(3, 2));
     assertEquals(AppendResult.SUCCESS, reply.getResult());
     assertEquals(1, reply.getTerm());
@@ -91,7 +91,7 @@ final class StalledVoterTest {
   @Test
   void aStalledMemberConfirmsNoLeaderBeforeItsOwnVote() throws Exception {
     assertTrue(member.vote(vote(2)).getServerReply().getSuccess());
-    var unused = Stalls.begin(member.disks.log());
+    var _ = Stalls.begin(member.disks.log());
     assertThrows(ExecutionException.class, () -> heartbeat(entries(2, 1)));
   }
 
@@ -100,7 +100,7 @@ final class StalledVoterTest {
     member.flushed = new CompletableFuture<>();
     for (int index = 1; index <= 5000; index++) {
       LogEntryProto next = entry(1, index);
-      var unused =
+      var _ =
           member.append(
               entries(2, 1, next).setPreviousLog(TermIndex.valueOf(1, index - 1).toProto()));
     }
@@ -116,7 +116,7 @@ final class StalledVoterTest {
     try (TaskScope probes = TaskScope.open("probes")) {
       probes.fork("log", member.disks.log()::probeLoop);
       Await.until("a probe has ended", this::grantsPreVote);
-      var unused = heartbeat(entries(2, 1));
+      var _ = heartbeat(entries(2, 1));
       assertFalse(grantsPreVote(), "the leader's disk works again");
     }
   }

@@ -134,7 +134,7 @@ class VotesTest {
     try (LoneFollower member = new LoneFollower(temp, false, true)) {
       assertTrue(granted(member, candidacy(3, 7).setPreVote(true)));
       assertEquals(0, member.division().getInfo().getCurrentTerm());
-      var unused = Nodes.get(member.append(entries(2, 1, entry(1, 0))));
+      var _ = Nodes.get(member.append(entries(2, 1, entry(1, 0))));
       assertFalse(granted(member, withLog(3, 1, 0).setPreVote(true)));
       assertFalse(granted(member, withLog(4, 1, 5).setPreVote(true)));
     }
@@ -143,7 +143,7 @@ class VotesTest {
   @Test
   void aGrantedPreVoteDoesNotCountAsAMessageOfTheLeader() throws Exception {
     try (LoneFollower member = new LoneFollower(temp, TimeDuration.ONE_SECOND)) {
-      var unused = Nodes.get(member.append(entries(2, 1, entry(1, 0))));
+      var _ = Nodes.get(member.append(entries(2, 1, entry(1, 0))));
       RequestVoteRequestProto.Builder first = withLog(3, 1, 0).setPreVote(true);
       Await.until("the leader is silent", () -> assertDoesNotThrow(() -> granted(member, first)));
 
@@ -156,7 +156,7 @@ class VotesTest {
   @Test
   void aCandidateOfALaterConfigurationGetsTheVoteIfItsLogIsLater() throws Exception {
     try (LoneFollower member = new LoneFollower(temp, false, true)) {
-      var unused = Nodes.get(member.append(entries(2, 1, entry(1, 0))));
+      var _ = Nodes.get(member.append(entries(2, 1, entry(1, 0))));
       assertFalse(granted(member, withLog(4, 2, 0)));
       assertEquals(1, member.division().getInfo().getCurrentTerm());
       assertTrue(granted(member, withLog(4, 2, 1)));

@@ -108,7 +108,7 @@ class FollowerPipelineTest {
 
   @Test
   void aCommitThatIsToldBeforeTheDiskHasTheEntryCountsAfterIt() throws Exception {
-    var unused = follower.append(next(1));
+    var _ = follower.append(next(1));
     assertEquals(AppendResult.SUCCESS, result(after(1, entries(2, 1)).setLeaderCommit(1)));
     assertEquals(0, log.getLastCommittedIndex());
     disk.complete(null);
@@ -123,7 +123,7 @@ class FollowerPipelineTest {
 
   @Test
   void theFirstEntriesOfTheNextLeaderWaitUntilTheDiskIsIdle() throws Exception {
-    var unused = follower.append(next(1));
+    var _ = follower.append(next(1));
     assertNotReady(follower.append(after(0, entries(3, 2, data(2, 1)))));
   }
 

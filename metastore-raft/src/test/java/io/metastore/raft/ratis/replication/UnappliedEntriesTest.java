@@ -48,7 +48,7 @@ class UnappliedEntriesTest {
   @Test
   void entriesThatAreNotCommittedAreNotAwaited() {
     for (long index = 1; index <= 9; index++) {
-      var unused = add(index, 0, 2);
+      var _ = add(index, 0, 2);
     }
     assertEquals(List.of(1L, 2L, 2L, 2L, 2L, 2L), awaited);
     assertTrue(add(10, 2, 2).isDone());

@@ -298,7 +298,7 @@ class PeerRequestsTest {
 
   @Test
   void aMemberRefusesTheLeadershipUntilItsEntriesAreOnDisk() throws Exception {
-    var unused = stallDisk();
+    var _ = stallDisk();
     CompletableFuture<AppendEntriesReplyProto> reply = follower.append(first());
     assertThrows(ServerNotReadyException.class, this::acceptTransfer);
     assertFalse(reply.isDone());

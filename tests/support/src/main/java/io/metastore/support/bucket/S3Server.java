@@ -182,7 +182,7 @@ public final class S3Server implements AutoCloseable {
     byte[] bytes = call("GET", inFiler(key));
     if (bytes.length > 0) {
       bytes[bytes.length / 2]++;
-      var unused = call("PUT", inFiler(key), bytes);
+      var _ = call("PUT", inFiler(key), bytes);
     }
   }
 

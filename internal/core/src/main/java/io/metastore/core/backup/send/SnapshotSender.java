@@ -169,7 +169,7 @@ public final class SnapshotSender implements AutoCloseable {
       source.copyTo(builder);
       EtcdFileStream file = builder.open();
       out.announce(file.fileBytes());
-      long unused = file.transferTo(out);
+      var _ = file.transferTo(out);
     }
   }
 
@@ -288,7 +288,7 @@ public final class SnapshotSender implements AutoCloseable {
     closed = true;
     running.forEach(RunningSnapshot::close);
     // Only an interrupt ends the check of a checkpoint, which reads the whole store.
-    var unused = threads.shutdownNow();
+    var _ = threads.shutdownNow();
     threads.close();
   }
 }

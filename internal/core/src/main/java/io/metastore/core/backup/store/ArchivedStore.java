@@ -325,7 +325,7 @@ public final class ArchivedStore implements AutoCloseable {
 
     private void flush() {
       if (!batch.isEmpty()) {
-        int unused = store.apply(batch);
+        var _ = store.apply(batch);
         batch.clear();
         batchBytes = 0;
       }

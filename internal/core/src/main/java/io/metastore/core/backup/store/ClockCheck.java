@@ -97,7 +97,7 @@ final class ClockCheck {
     for (SeriesFiles.Piece piece : files.pieces()) {
       if (piece.last() > read && piece.first() <= end) {
         try {
-          var unused = LogPiece.read(piece.path(), this::see);
+          var _ = LogPiece.read(piece.path(), this::see);
           read = piece.last();
         } catch (BackupException e) {
           LOG.debug("a part of the log that the restore does not need is damaged", e);

@@ -126,7 +126,7 @@ final class ReadableRows {
 
   private boolean fails(byte[] from, byte[] to) {
     try {
-      boolean unused = Arrays.compareUnsigned(from, to) < 0 && readsRow(KeyRange.of(from, to));
+      var _ = Arrays.compareUnsigned(from, to) < 0 && readsRow(KeyRange.of(from, to));
       return false;
     } catch (StorageException damaged) {
       return true;

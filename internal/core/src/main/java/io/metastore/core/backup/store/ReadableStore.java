@@ -62,7 +62,7 @@ public final class ReadableStore {
   /** Returns a state for a store that has lost its own, with the revision of its newest key. */
   public static StoreState stateOfKeys(StorageView view) throws IOException {
     LongAccumulator revision = new LongAccumulator(Math::max, 1);
-    var unused =
+    var _ =
         ReadableRows.scan(
             view,
             Keyspace.CURRENT,

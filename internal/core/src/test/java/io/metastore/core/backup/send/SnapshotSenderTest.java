@@ -105,7 +105,7 @@ final class SnapshotSenderTest {
                 .setValue(ByteString.copyFrom(value));
         writer.version(BackupVersion.newBuilder().setKeyValue(key).build());
       }
-      var unused = writer.finish();
+      var _ = writer.finish();
     }
   }
 
@@ -175,7 +175,7 @@ final class SnapshotSenderTest {
   @Test
   void stuckClientLosesItsView() {
     try (SnapshotStream snapshot = sender.open(ETCD, "3.6.0", Duration.ZERO)) {
-      var unused = snapshot.next().join();
+      var _ = snapshot.next().join();
       Await.until("only the published view is open", () -> engine.openViews() == 1);
       Throwable failure = assertThrows(CompletionException.class, snapshot.next()::join);
       assertTrue(failure.toString().contains("has taken nothing"), failure::toString);
@@ -210,7 +210,7 @@ final class SnapshotSenderTest {
   @Test
   void closedSenderEndsItsSnapshots() {
     SnapshotStream snapshot = sender.open(ETCD, EtcdFileBuilder.STORAGE_VERSION);
-    var unused = snapshot.next().join();
+    var _ = snapshot.next().join();
     sender.close();
     assertRefused(ErrorCode.STOPPED, snapshot);
     snapshot.close();
@@ -227,7 +227,7 @@ final class SnapshotSenderTest {
               public void write(int one) throws IOException {
                 blocked.countDown();
                 try {
-                  boolean unused = new CountDownLatch(1).await(30, TimeUnit.SECONDS);
+                  var _ = new CountDownLatch(1).await(30, TimeUnit.SECONDS);
                 } catch (InterruptedException e) {
                   interrupted.set(true);
                 }

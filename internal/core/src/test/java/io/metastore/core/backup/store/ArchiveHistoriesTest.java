@@ -287,7 +287,7 @@ final class ArchiveHistoriesTest {
     production.snapshot();
     production.begin(1);
     production.snapshot();
-    var unused = displace();
+    var _ = displace();
     ArchiveChoice choice = ArchiveChoice.in(archive);
     assertThrows(BackupException.class, () -> chosen(RestorePoint.NEWEST));
     // The target refuses a name that exists, which interrupts the promotion.

@@ -167,7 +167,7 @@ final class ArchiveLinesTest {
     first.decides = false;
     ArchivingCluster one = first.member();
     ArchivingCluster two = one.member();
-    var unused = first.write();
+    var _ = first.write();
     first.clockMillis += leaderFirst ? 0 : 100;
     if (leaderFirst) {
       first.begin(LineDecision.getDefaultInstance());

@@ -99,7 +99,7 @@ final class ArchiveRig implements AutoCloseable {
             .setTimeMillis(time(index))
             .setGroup(group)
             .build());
-    int unused =
+    var _ =
         store.apply(List.of(new Commit(index, 1, EntryGroup.split(group.asReadOnlyByteBuffer()))));
   }
 
@@ -124,7 +124,7 @@ final class ArchiveRig implements AutoCloseable {
   /** Archives a snapshot of the present store, with the time that a clock shows. */
   void snapshot(ArchiveSeries series, long timeMillis) throws IOException {
     try (PublishedView view = store.acquire()) {
-      var unused =
+      var _ =
           new SeriesSnapshots(series, MEMBER)
               .add(new StoreSource(view, CLUSTER).forArchive(timeMillis));
     }

@@ -363,7 +363,7 @@ final class ArchiveTest {
     rig.snapshot(series);
     rig.part(series, ArchiveRig.MEMBER, 9, 10);
     rig.part(series, ArchiveRig.MEMBER, 10, 12);
-    int unused = SeriesRetention.removeOld(Location.of(rig.archive), series, Duration.ZERO);
+    var _ = SeriesRetention.removeOld(Location.of(rig.archive), series, Duration.ZERO);
     assertEquals(Set.of(ArchiveRig.MEMBER), series.manifests().promises().keySet());
     assertEquals(List.of(false, true), List.of(Files.exists(abandoned), Files.exists(inUse)));
   }

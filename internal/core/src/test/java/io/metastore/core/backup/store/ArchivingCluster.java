@@ -176,7 +176,7 @@ final class ArchivingCluster {
   /** Begins a series without a snapshot, after some entries that the archive lacks. */
   void begin(int gap) throws IOException {
     for (int i = 0; i < gap; i++) {
-      var unused = write();
+      var _ = write();
     }
     log.put(end.getIndex(), end.getHash());
     begin(
@@ -257,7 +257,7 @@ final class ArchivingCluster {
             .setAppliedIndex(end.getIndex())
             .setRevision(revision())
             .setTimeMillis(clockMillis);
-    var unused = new SeriesSnapshots(series, 1).add(new Keyless(header.build()));
+    var _ = new SeriesSnapshots(series, 1).add(new Keyless(header.build()));
   }
 
   int removeOld(long retentionSeconds) throws IOException {

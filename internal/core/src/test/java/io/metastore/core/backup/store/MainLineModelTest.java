@@ -168,7 +168,7 @@ final class MainLineModelTest {
     ArchivingCluster copy = production.copy();
     production.run(random.nextInt(1, 3), true);
     for (int i = random.nextInt(4); i > 0; i--) {
-      var unused = copy.write();
+      var _ = copy.write();
     }
     return copy;
   }

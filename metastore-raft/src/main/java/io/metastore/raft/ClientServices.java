@@ -70,7 +70,10 @@ final class ClientServices {
     Readiness readiness = replication.readiness();
     tokens =
         new TokenTable(
-            tuning.tokenTtl(), System::nanoTime, () -> readiness.state().entryAgeNanos());
+            tuning.tokenTtl(),
+            MemoryBudget.ofHeap().bytes(),
+            System::nanoTime,
+            () -> readiness.state().entryAgeNanos());
     var leases =
         new LeaseRenewer(consensus, leaseExpirer, replication.peers(), timer, options.metrics());
     var settings =

@@ -42,7 +42,7 @@ final class AuthRig implements AutoCloseable {
 
   AuthRig(Path directory) throws IOException {
     rig = new StoreRig(directory);
-    tokens = new TokenTable(Duration.ofMinutes(5), () -> now, () -> 0);
+    tokens = new TokenTable(Duration.ofMinutes(5), Long.MAX_VALUE, () -> now, () -> 0);
     auth = new AuthFacade(rig.published, rig.consensus.ports(), rig.store, tokens);
     rig.listen(new ApplyListeners(List.of(auth), changes -> {}, tokens::applied, () -> {}));
   }

@@ -2,6 +2,9 @@ package io.metastore.core.auth.token;
 
 import io.metastore.core.auth.TokenChange;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,15 +21,22 @@ import java.util.function.LongSupplier;
  * times, and all tokens at a restart, or if a snapshot skips a change of users or roles. A member
  * that applies a token's entry late, as in a replay of its log, counts the delay as time in which
  * the token was not used.
+ *
+ * <p>A full table forgets the least recently used tokens of the users that have the most. So no
+ * login is refused, and a user loses no token while another one keeps more than that user.
  */
 public final class TokenTable {
   private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Heap for each token that is kept. A token takes about 210 bytes. */
+  private static final int HEAP_BYTES_PER_TOKEN = 8 << 10;
 
   private final LongSupplier nanoTime;
   private final LongSupplier lagNanos;
   private final Map<String, Token> tokens = new ConcurrentHashMap<>();
   private final AtomicLong nextSweep;
   private final long ttlNanos;
+  private final long tokensMax;
 
   private record Token(String user, AtomicLong usedAt) {}
 
@@ -34,10 +44,12 @@ public final class TokenTable {
    * Creates an empty table.
    *
    * @param ttl time for which a token remains valid after its last use
+   * @param heapBytes size of the heap, which limits the number of tokens
    * @param nanoTime a monotonic clock
    * @param lagNanos returns how long ago an entry that is applied now may have been committed
    */
-  public TokenTable(Duration ttl, LongSupplier nanoTime, LongSupplier lagNanos) {
+  public TokenTable(Duration ttl, long heapBytes, LongSupplier nanoTime, LongSupplier lagNanos) {
+    this.tokensMax = heapBytes / HEAP_BYTES_PER_TOKEN;
     this.lagNanos = lagNanos;
     this.ttlNanos = ttl.toNanos();
     this.nanoTime = nanoTime;
@@ -64,8 +76,30 @@ public final class TokenTable {
     }
     long lag = lagNanos.getAsLong();
     if (lag <= ttlNanos) {
-      tokens.put(issued.digest(), new Token(issued.user(), new AtomicLong(now - lag)));
+      if (tokens.size() >= tokensMax) {
+        makeRoom(now);
+      }
+      // The tokens of a user share its name, which may be long.
+      tokens.put(issued.digest(), new Token(issued.user().intern(), new AtomicLong(now - lag)));
     }
+  }
+
+  /** Frees an eighth of the table, so that few logins pay for the sorts. */
+  private void makeRoom(long now) {
+    record Idle(String digest, String user, long nanos) {}
+    record Ranked(String digest, int rankOfUser) {}
+
+    List<Idle> idle = new ArrayList<>(tokens.size());
+    tokens.forEach(
+        (digest, token) -> idle.add(new Idle(digest, token.user(), now - token.usedAt().get())));
+    idle.sort(Comparator.comparingLong(Idle::nanos));
+    Map<String, Integer> counts = new HashMap<>();
+    List<Ranked> ranked = new ArrayList<>(idle.size());
+    for (Idle token : idle) {
+      ranked.add(new Ranked(token.digest(), counts.merge(token.user(), 1, Integer::sum)));
+    }
+    ranked.sort(Comparator.comparingInt(Ranked::rankOfUser));
+    ranked.stream().skip(tokensMax * 7 / 8).forEach(token -> tokens.remove(token.digest()));
   }
 
   /**

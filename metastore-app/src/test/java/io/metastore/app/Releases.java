@@ -8,7 +8,7 @@ import java.nio.file.Path;
 /** Distribution of the previous release, which {@code .ci/previous-release} builds. */
 public final class Releases {
   /** Name of the newest release. */
-  public static final String PREVIOUS = "0.8.0";
+  public static final String PREVIOUS = "0.9.0";
 
   private Releases() {}
 

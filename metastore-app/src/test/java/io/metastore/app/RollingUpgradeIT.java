@@ -42,6 +42,8 @@ final class RollingUpgradeIT {
       "--user=" + FailoverClient.USER + ":" + FailoverClient.PASSWORD;
 
   private static final String VERSION = "metastore_cluster_version";
+  private static final boolean HAS_NEW_VERSION =
+      ClusterVersion.NEWEST.number() > ClusterVersion.PREVIOUS.number();
   private static final int EXIT_NOT_STARTED = 2;
   private static final int ATTEMPTS_MAX = 5;
   private static final Pattern TOO_SLOW =
@@ -130,7 +132,9 @@ final class RollingUpgradeIT {
       assertEquals(0, backup.exitCode(), backup::toString);
       newMemberWithoutDataRejoinsOldOnes();
       oldMemberJoinsNewOnes();
-      oldMemberPreventsFinalizing();
+      if (HAS_NEW_VERSION) {
+        oldMemberPreventsFinalizing();
+      }
       roll(current, 2);
       check("all members are new");
       // One directory was made by this build, and two by the previous release.
@@ -143,8 +147,13 @@ final class RollingUpgradeIT {
       }
       finalizeUpgrade();
       putLargeValue("after");
-      oldReleaseRefusesTheDirectory();
-      oldReleaseRefusesTheBackup();
+      if (HAS_NEW_VERSION) {
+        oldReleaseRefusesTheDirectory();
+        oldReleaseRefusesTheBackup();
+      } else {
+        roll(previous, 1);
+        check("the previous release opens a directory of the newest version");
+      }
       load.finish(cluster.root());
       assertEquals(previousHash, cluster.checkMembersAt(revision));
       assertFalse(cluster.logs().contains("differs"), "members have found a difference");

@@ -185,7 +185,7 @@ class EmbeddedJoinIT {
           PeerListener.open(
               "voter", List.of(socket(url)), LocalPeer.unsecured(new Greeting(7, 1)), handler)) {
         members.assertRefused(
-            "either upgrade all members to 0.8.0 first, or stop all members",
+            "either upgrade all members to 0.9.0 first, or stop all members",
             members.joiner("new", url).withBootstrap(Bootstrap.Join.asReplica(List.of(url))));
       }
     }

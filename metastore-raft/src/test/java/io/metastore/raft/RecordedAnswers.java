@@ -27,6 +27,9 @@ import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberListResponse;
 import io.metastore.core.message.OriginsRequest;
 import io.metastore.core.message.OriginsResponse;
+import io.metastore.core.message.QuotaListRequest;
+import io.metastore.core.message.QuotaResponse;
+import io.metastore.core.message.QuotaStatus;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.WatchCreateRequest;
@@ -57,6 +60,23 @@ record RecordedAnswers(Path folder) {
     assertLeases(node);
     assertUsers(node);
     assertEquals(AlarmResponse.parseFrom(bytes("alarms")).getAlarmsList(), node.store().alarms());
+  }
+
+  /** Checks the quotas and the operations of a role, if the release has them. */
+  void assertQuotasAndOperations(Node node) throws Exception {
+    if (Files.exists(folder.resolve("quotas"))) {
+      List<QuotaStatus> quotas = QuotaResponse.parseFrom(bytes("quotas")).getQuotasList();
+      assertEquals(1, quotas.size());
+      QuotaListRequest all = QuotaListRequest.getDefaultInstance();
+      assertEquals(quotas, read(() -> node.store().quotaList(all, TIMEOUT)).getQuotasList());
+      List<String> operations =
+          AuthRoleGetResponse.parseFrom(bytes("operations")).getMetastoreOperationsList();
+      assertEquals(List.of("snapshot"), operations);
+      AuthRoleGetRequest role = AuthRoleGetRequest.newBuilder().setRole("reader").build();
+      assertEquals(
+          operations,
+          read(() -> node.auth().roleGet(Identity.TRUSTED, role)).getMetastoreOperationsList());
+    }
   }
 
   /** Checks who made the last revision and when, if the release has recorded that. */

@@ -24,7 +24,6 @@ import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.directory.SetAside;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.PeerUrls;
-import io.metastore.raft.ratis.file.SealedFile;
 import io.metastore.testkit.Await;
 import java.io.IOException;
 import java.net.URI;
@@ -391,19 +390,6 @@ final class SealIT {
       assertEquals(Set.of("saved", name), Set.copyOf(Nodes.keys(all.node("after-" + name))));
       all.stop(all.names());
     }
-  }
-
-  @Test
-  void aStartDeletesTheNoteOfAnEarlierRelease() throws Exception {
-    found(3);
-    all.crash(List.of("a"));
-    Path note =
-        Files.createFile(Files.createDirectory(archive.resolve(".stops")).resolve("1-2.stopped"));
-    SealedFile.writeText(temp.resolve("a/recovery-note"), "1-2.stopped");
-
-    all.start("a");
-
-    Await.until("the end of the note", () -> Files.notExists(note));
   }
 
   private Set<Long> ids(List<String> names) {

@@ -60,6 +60,7 @@ final class StoredDataIT {
     assertTrue(fixtures().contains(new Fixture("format-5", "rocksdb")));
     assertTrue(fixtures().contains(new Fixture("format-6", "rocksdb")));
     assertTrue(fixtures().contains(new Fixture("format-7", "rocksdb")));
+    assertTrue(fixtures().contains(new Fixture("format-8", "rocksdb")));
   }
 
   @ParameterizedTest
@@ -71,6 +72,7 @@ final class StoredDataIT {
       try (Node node = Nodes.startReady(fixture.alone(1, data))) {
         answers.assertContents(node);
         answers.assertOrigin(node);
+        answers.assertQuotasAndOperations(node);
         answers.assertMembers(node);
         disarm(node);
         assertEquals(answers.revision() + 1, Nodes.put(node, "new", "release"));

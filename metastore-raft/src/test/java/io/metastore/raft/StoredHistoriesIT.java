@@ -32,7 +32,8 @@ final class StoredHistoriesIT {
     return List.of(
         new Fixture("histories-0.6.0", "rocksdb"),
         new Fixture("histories-0.7.0", "rocksdb"),
-        new Fixture("histories-0.8.0", "rocksdb"));
+        new Fixture("histories-0.8.0", "rocksdb"),
+        new Fixture("histories-0.9.0", "rocksdb"));
   }
 
   private List<ArchiveSeries> unpack(Fixture fixture) throws IOException {

@@ -26,7 +26,8 @@ final class StoredInstancesIT {
         new Fixture("automatic-0.5.0", "rocksdb"),
         new Fixture("automatic-0.6.0", "rocksdb"),
         new Fixture("automatic-0.7.0", "rocksdb"),
-        new Fixture("automatic-0.8.0", "rocksdb"));
+        new Fixture("automatic-0.8.0", "rocksdb"),
+        new Fixture("automatic-0.9.0", "rocksdb"));
   }
 
   @ParameterizedTest
@@ -40,6 +41,7 @@ final class StoredInstancesIT {
       for (String name : all.names()) {
         answers.assertContents(all.node(name));
         answers.assertIds(all.node(name));
+        answers.assertQuotasAndOperations(all.node(name));
       }
       Await.answer("a put", () -> all.store("n4").put("new", "release"));
       all.start("n3");
@@ -55,6 +57,7 @@ final class StoredInstancesIT {
     RecordedAnswers answers = unpack(fixture);
     try (Node node = restore(RestorePoint.NEWEST)) {
       answers.assertContents(node);
+      answers.assertQuotasAndOperations(node);
     }
     long past = answers.revision() - 1;
     try (Node node = restore(RestorePoint.atRevision(past))) {

@@ -62,6 +62,7 @@ final class StoredReleasesIT {
       try (Node node = Nodes.startReady(withLogIn(log, options))) {
         answers.assertContents(node);
         answers.assertOrigin(node);
+        answers.assertQuotasAndOperations(node);
         answers.assertMembers(node);
         StoredDataIT.disarm(node);
         assertEquals(answers.revision() + 1, Nodes.put(node, "new", "release"));

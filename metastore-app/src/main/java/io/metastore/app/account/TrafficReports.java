@@ -184,16 +184,11 @@ public final class TrafficReports {
     return sum.setTotal(rows.total().setIn(TrafficRow.newBuilder()))
         .addAllCallers(rows.byCaller(all(cluster, TrafficReport::getCallersList)))
         .addAllHosts(rows.byCaller(all(cluster, TrafficReport::getHostsList)))
-        .addAllUsers(rows.byUser(all(cluster, TrafficReports::ofUsers)))
+        .addAllUsers(rows.byUser(all(cluster, TrafficReport::getUsersList)))
         .addAllPrefixes(
             rows.byPrefix(all(cluster, TrafficReport::getPrefixesList), /* nested= */ true))
         .addAllWatches(rows.busiest(watches.map(same -> TrafficRows.merged(same).build())))
         .build();
-  }
-
-  /** During an upgrade, a member of the previous release reports its users only by host. */
-  private static List<TrafficRow> ofUsers(TrafficReport member) {
-    return member.getUsersCount() > 0 ? member.getUsersList() : member.getHostsList();
   }
 
   private static List<TrafficRow> all(

@@ -9,7 +9,6 @@ import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.archive.SeriesSummary;
 import io.metastore.backup.location.Location;
 import io.metastore.core.message.Epoch;
-import io.metastore.core.task.TimedCall;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.archive.Archiver;
 import io.metastore.raft.backup.MemberRestore;
@@ -19,9 +18,7 @@ import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
-import io.metastore.raft.ratis.file.SealedFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -106,20 +103,6 @@ final class ArchiveRecovery {
       LOG.debug("this start goes on without the archive", e);
     }
     return file.read().getEpoch();
-  }
-
-  /** Deletes the note of the last stop under release 0.8.0, whose members would rely on it. */
-  void deleteFormerNote() throws IOException {
-    Path reminder = options.member().dataDirectory().resolve("recovery-note");
-    if (Files.exists(reminder)) {
-      Location note = archive.resolve(".stops").resolve(SealedFile.readText(reminder));
-      // Unlike a deletion, a listing fails if the archive's disk is not mounted.
-      var _ = TimedCall.run(archive, EpochFiles.CALL_MAX, archive::list);
-      if (note.name().endsWith(".stopped")) {
-        note.delete();
-      }
-      Files.delete(reminder);
-    }
   }
 
   /** Removes what a killed restore has left. */

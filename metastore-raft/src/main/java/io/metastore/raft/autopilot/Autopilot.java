@@ -206,9 +206,6 @@ public final class Autopilot {
       ClusterNote.INSTANCE.delete(directory);
     }
     new Copies(own.options()).deleteOlder(cluster);
-    if (archive != null) {
-      archive.deleteFormerNote();
-    }
   }
 
   /** Completes when this instance has caught up, and another one may stop. */

@@ -1,6 +1,5 @@
 package io.metastore.raft.incarnation;
 
-import io.metastore.api.error.ErrorCode;
 import io.metastore.core.message.ConfirmedEntries;
 import io.metastore.core.message.IncarnationState;
 import io.metastore.core.message.Introduction;
@@ -151,7 +150,7 @@ public final class PeerHandshake implements Handshake {
    */
   Introduction read(long member, byte[] answer) throws IOException {
     PeerResponse response = PeerResponse.parseFrom(answer);
-    if (!response.hasIntroduction() && !response.getError().equals(ErrorCode.NOT_CAPABLE.name())) {
+    if (!response.hasIntroduction()) {
       throw new IOException("no introduction: " + response.getError());
     }
     ClusterVersion.requireRecent("member " + MemberIds.hex(member), response.getSupport());

@@ -241,22 +241,19 @@ class PeerHandshakeTest {
     Run run = new Run(1);
     PeerRequest.Builder question =
         PeerRequest.parseFrom(new Run(2).handshake.question(1)).toBuilder();
-    question.getSupportBuilder().setMax(ClusterVersion.V6.number());
+    question.getSupportBuilder().setMax(ClusterVersion.PREVIOUS.number() - 1);
     PeerResponse.Builder answer =
         PeerResponse.newBuilder()
             .setIntroduction(question.getIntroduction())
             .setSupport(question.getSupport());
-    byte[] withoutHandshake =
-        PeerResponse.newBuilder().setError("NOT_CAPABLE").build().toByteArray();
     var before = run.incarnation.state();
 
     for (Executable meeting :
         List.<Executable>of(
             () -> run.handshake.answer(2, question.build()),
-            () -> run.handshake.answered(2, answer.build().toByteArray()),
-            () -> run.handshake.answered(2, withoutHandshake))) {
+            () -> run.handshake.answered(2, answer.build().toByteArray()))) {
       assertEquals(
-          "member 2 runs a release before MetaStore 0.8.0, which cannot work with this one: either upgrade all members to 0.8.0 first, or stop all members and start them on this release",
+          "member 2 runs a release before MetaStore 0.9.0, which cannot work with this one: either upgrade all members to 0.9.0 first, or stop all members and start them on this release",
           assertThrows(ProtocolException.class, meeting).getMessage());
     }
     assertEquals(before, run.incarnation.state());
@@ -281,7 +278,7 @@ class PeerHandshakeTest {
       var _ = run.handshake.answer(2, question.build());
       run.handshake.answered(2, answer);
     }
-    run.version = ClusterVersion.NEWEST.record();
+    run.version = run.version.toBuilder().setNumber(ClusterVersion.PREVIOUS.number() + 1).build();
     assertThrows(ProtocolException.class, () -> run.handshake.answered(2, answer));
   }
 

@@ -109,7 +109,7 @@ public enum ClusterVersion {
   public static final ClusterVersion OLDEST = V2;
 
   /** The newest version of the previous release. Each other member must support it. */
-  public static final ClusterVersion PREVIOUS = V7;
+  public static final ClusterVersion PREVIOUS = V8;
 
   /** The newest version that this release supports, and that of a new cluster. */
   public static final ClusterVersion NEWEST = V8;

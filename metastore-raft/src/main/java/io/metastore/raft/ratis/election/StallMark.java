@@ -7,10 +7,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
  * Field by which members speak of a leader whose disk stalls (ADR 41). Ratis ignores it. Stateless.
  *
  * <pre>
- *   in                        means
- *   a heartbeat               the leader's disk stalls
- *   the answer to heartbeats  nothing, but a leader of 0.8.0 sets no mark without it
- *   a pre-vote                grant it only after a probe of the log's disk
+ *   in           means
+ *   a heartbeat  the leader's disk stalls
+ *   a pre-vote   grant it only after a probe of the log's disk
  * </pre>
  */
 public final class StallMark {

@@ -6,7 +6,6 @@ import io.metastore.raft.incarnation.AdmissionRounds;
 import io.metastore.raft.incarnation.Incarnation;
 import io.metastore.raft.log.ReadIndex;
 import io.metastore.raft.ratis.election.ConnectivityMonitor;
-import io.metastore.raft.ratis.election.StallMark;
 import io.metastore.raft.ratis.election.TermLock;
 import io.metastore.raft.ratis.election.Votes;
 import io.metastore.raft.ratis.peer.LastEntries;
@@ -81,11 +80,7 @@ public final class PeerRequests {
       gate.check(from, kind);
     }
     return switch (kind) {
-      case APPEND -> append(from, kind, body).thenApply(reply -> counted(from, reply));
-      case HEARTBEAT ->
-          append(from, kind, body)
-              .thenApply(
-                  r -> counted(from, r.toBuilder().mergeUnknownFields(StallMark.FIELD).build()));
+      case APPEND, HEARTBEAT -> append(from, kind, body).thenApply(reply -> counted(from, reply));
       case COMMIT -> append(from, kind, body).thenApply(unsent -> DONE);
       case VOTE -> {
         RequestVoteRequestProto request = RequestVoteRequestProto.parseFrom(body);

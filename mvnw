@@ -80,9 +80,9 @@ TOTALS
   return "$code"
 }
 
-if ! find_java 21 javac; then
-  java_missing mvnw 'JDK 21 or later' \
-    'Install one (Debian 13: apt install openjdk-21-jdk-headless; others: https://adoptium.net), or set JAVA_HOME to one.'
+if ! find_java 25 javac; then
+  java_missing mvnw 'JDK 25 or later' \
+    'Install one (Debian 13: apt install openjdk-25-jdk-headless; others: https://adoptium.net), or set JAVA_HOME to one.'
   exit 1
 fi
 

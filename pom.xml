@@ -64,7 +64,7 @@
       The JVM of tests. They are short: the compiler's options are those of the testkit's ShortJvm. With these the code
       cache would have only 48 MB, and would cause full collections as it fills. So would the metaspace.
     -->
-    <argLine>-XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow -XX:+UseParallelGC -Xshare:auto -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.25 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -XX:+UseTransparentHugePages --enable-native-access=${native.access}</argLine>
+    <argLine>--sun-misc-unsafe-memory-access=allow -XX:+UseParallelGC -Xshare:auto -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.25 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -XX:+UseTransparentHugePages --enable-native-access=${native.access}</argLine>
     <native.access>ALL-UNNAMED</native.access>
     <trimStackTrace>false</trimStackTrace>
     <!-- Tests run on the module path, unless a module says otherwise. -->

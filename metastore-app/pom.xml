@@ -13,7 +13,7 @@
   <description>Server program with gRPC, HTTP, settings and command line, and its distribution.</description>
 
   <properties>
-    <!-- JDK 21 refuses the native calls of a module that this list lacks. -->
+    <!-- The JVM warns of the native calls of a module that this list lacks. -->
     <native.access>ALL-UNNAMED,io.metastore.app</native.access>
     <!-- Platform of the runtime and of the native libraries: that of the build machine. -->
     <native.module>rocksdbjni</native.module>

@@ -157,16 +157,9 @@ jobs:
           path: target/release
           retention-days: 7
 
-  # The README's two commands, on the oldest supported JDK and on macOS.
+  # The README's two commands on macOS.
   readme:
-    name: ${{ matrix.os }}, JDK ${{ matrix.java }}
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          - {os: ubuntu-24.04, java: 21}
-          - {os: macos-15, java: 25}
-    runs-on: ${{ matrix.os }}
+    runs-on: macos-15
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v5
@@ -175,7 +168,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
       - uses: stCarolas/setup-maven@v5
         with:
@@ -197,7 +190,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 21
+          java-version: 25
           cache: maven
       - uses: stCarolas/setup-maven@v5
         with:

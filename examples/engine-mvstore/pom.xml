@@ -36,7 +36,7 @@
   </dependencies>
 
   <build>
-    <!-- Named one by one, since those that an older Maven takes by itself know neither Java 21 nor JUnit 6. -->
+    <!-- Named one by one, since those that an older Maven takes by itself know neither Java 25 nor JUnit 6. -->
     <plugins>
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>

@@ -26,7 +26,7 @@
     <module name="IllegalToken">
       <property name="id" value="synchronized"/>
       <property name="tokens" value="LITERAL_SYNCHRONIZED"/>
-      <message key="illegal.token" value="On Java 21 this pins a virtual thread to its carrier. Use ReentrantLock."/>
+      <message key="illegal.token" value="The simulation cannot schedule the threads that wait for a monitor. Use ReentrantLock."/>
     </module>
     <module name="IllegalImport">
       <property name="id" value="ratis"/>

@@ -10,11 +10,6 @@ set -eu
 unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
 
 jdk=$1 folder=$2 modules=$3
-# Up to Java 21 this module has the elliptic curves, without which there is no TLS. Later ones have it empty,
-# or not at all.
-if [ -f "$jdk/jmods/jdk.crypto.ec.jmod" ]; then
-  modules=$modules,jdk.crypto.ec
-fi
 
 made_from=$(cat "$jdk/release"; echo "$modules"; cat "$0")
 if [ -x "$folder/bin/java" ] && [ "$(cat "$folder.made-from" 2>/dev/null)" = "$made_from" ]; then
@@ -32,7 +27,6 @@ if ! output=$("$jdk/bin/jlink" -J-XX:TieredStopAtLevel=1 --add-modules "$modules
   exit 1
 fi
 # The class archive makes every start faster by a third of a second. It is valid for one size of object
-# headers: that of conf/jvm.options if the runtime supports it.
-"$folder/bin/java" -XX:+UnlockExperimentalVMOptions -XX:+UseCompactObjectHeaders -Xshare:dump >/dev/null 2>&1 \
-  || "$folder/bin/java" -Xshare:dump >/dev/null
+# headers: that of conf/jvm.options.
+"$folder/bin/java" -XX:+UseCompactObjectHeaders -Xshare:dump >/dev/null
 printf '%s\n' "$made_from" > "$folder.made-from"

@@ -138,7 +138,7 @@ final class ClientBenchmark {
 
   private static Semaphore relayedTo(Semaphore events) {
     Semaphore arrived = new Semaphore(0);
-    Thread unused =
+    var _ =
         Thread.startVirtualThread(
             () -> {
               while (true) {

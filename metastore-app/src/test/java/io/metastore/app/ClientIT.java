@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
@@ -315,7 +314,6 @@ final class ClientIT {
   @Test
   @Tag("packages")
   void theStartCacheWorksWhereTheArchiveIsUnpacked() throws Exception {
-    assumeTrue(Runtime.version().feature() >= 25, "older runtimes have no start cache");
     store.put("/cached", "yes");
     // With AOTMode=on, a JVM that cannot use its cache does not start.
     String script =

@@ -3,7 +3,6 @@ package io.metastore.app;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.metastore.api.file.ShellWords;
 import io.metastore.testkit.network.FreePorts;
@@ -42,17 +41,17 @@ class DistributionIT {
     String java = release.replaceAll("(?s).*JAVA_VERSION=\"([^\"]+)\".*", "$1");
     assertTrue(outcome.output().contains("Java " + java), outcome::output);
     assertTrue(
-        Runtime.Version.parse(java).feature() < 25 || Files.exists(home.resolve("cache/start.aot")),
+        Files.exists(home.resolve("cache/start.aot")),
         "the build has not made the start cache, and says why");
   }
 
   /**
-   * The files let a JVM ignore unknown options, for Java 21. That would also hide a misspelling.
+   * The files let a JVM ignore unknown options, for later releases of Java. That would also hide a
+   * misspelling.
    */
   @ParameterizedTest
   @ValueSource(strings = {"jvm.options", "client.options"})
   void theRuntimeKnowsEveryOption(String file) throws Exception {
-    assumeTrue(Runtime.version().feature() >= 25, "a release has Java 25 or later");
     String options = Files.readString(home.resolve("conf").resolve(file));
     Files.writeString(
         folder.resolve(file), options.replace("-XX:+IgnoreUnrecognizedVMOptions", ""));
@@ -92,7 +91,6 @@ class DistributionIT {
   @Test
   @Tag("packages")
   void theManualsCommandsStartWithTheCacheWhichNeedsTheTimesOfTheJars() throws Exception {
-    assumeTrue(Runtime.version().feature() >= 25, "older runtimes have no start cache");
     Path place = Files.createDirectory(folder.resolve("a place"));
     Files.copy(Path.of(home + ".tar.gz"), place.resolve(home.getFileName() + ".tar.gz"));
     String manual = Files.readString(Path.of("../docs/install.md"));

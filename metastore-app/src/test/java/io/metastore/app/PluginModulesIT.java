@@ -2,7 +2,6 @@ package io.metastore.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.Status;
 import io.metastore.api.storage.StorageEngineProvider;
@@ -112,7 +111,6 @@ final class PluginModulesIT {
 
   @Test
   void theOptionForNativeCodeReachesAModule() throws Exception {
-    assumeTrue(Runtime.version().feature() >= 22, "earlier JVMs restrict no native code");
     String print =
         """
     try {

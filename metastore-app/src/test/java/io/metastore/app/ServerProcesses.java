@@ -95,7 +95,7 @@ public final class ServerProcesses implements AutoCloseable {
 
   /** Returns a member's port for clients, also before its start. */
   public int clientPort(String name) {
-    return clientPorts.computeIfAbsent(name, unused -> FreePorts.next());
+    return clientPorts.computeIfAbsent(name, _ -> FreePorts.next());
   }
 
   /** Returns the URL of a member for the other members. */

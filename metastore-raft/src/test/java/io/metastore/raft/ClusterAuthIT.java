@@ -34,8 +34,7 @@ final class ClusterAuthIT {
   @TempDir private Path temp;
 
   private static void change(Node node, AuthCommand.Builder command) throws Exception {
-    Message unused =
-        get(node.auth().change(Identity.TRUSTED, command.build(), Message.class, TIMEOUT));
+    var _ = get(node.auth().change(Identity.TRUSTED, command.build(), Message.class, TIMEOUT));
   }
 
   /** Creates the user root and enables authentication. */

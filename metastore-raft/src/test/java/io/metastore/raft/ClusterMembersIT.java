@@ -358,10 +358,10 @@ class ClusterMembersIT {
   @Test
   void joiningWithoutBeingAddedIsRefused() throws Exception {
     try (TestCluster cluster = TestCluster.start(temp, "memory", 1)) {
-      URI unused = cluster.reserve("n2");
+      URI reserved = cluster.reserve("n2");
       StartException refused = assertThrows(StartException.class, () -> cluster.join("n2"));
       assertTrue(refused.toString().contains("add this member first"), refused::toString);
-      assertTrue(refused.toString().contains(unused.toString()), refused::toString);
+      assertTrue(refused.toString().contains(reserved.toString()), refused::toString);
     }
   }
 }

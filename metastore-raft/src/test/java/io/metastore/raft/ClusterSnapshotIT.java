@@ -421,13 +421,13 @@ class ClusterSnapshotIT {
 
   /** Requests a transfer of the leadership, which may fail. */
   private static void moveLeader(Node leader, Node heir) {
-    CompletableFuture<?> unused =
+    CompletableFuture<?> pending =
         leader
             .cluster()
             .moveLeader(
                 MoveLeaderRequest.newBuilder().setTargetID(heir.consensus().memberId()).build(),
                 TRANSFER_MAX)
             .exceptionally(e -> null);
-    unused.join();
+    pending.join();
   }
 }

@@ -114,7 +114,7 @@ final class DamagedFileIT {
   void aMemberThatCannotHashItsStoreRebuildsIt() throws Exception {
     try (TestCluster cluster = filled(3)) {
       String name = cluster.follower();
-      Path unused = flipBit(cluster, name, ".blob");
+      var _ = flipBit(cluster, name, ".blob");
       // Only a request to the leader counts, and the leader may change.
       TestCluster.until(
           "the report",
@@ -196,7 +196,7 @@ final class DamagedFileIT {
       String empty = cluster.other(leader);
       cluster.stop(empty);
       FileTrees.delete(cluster.data(empty));
-      Path unused = flipBit(cluster, leader, kind);
+      var _ = flipBit(cluster, leader, kind);
       assertTrue(cluster.start(empty).awaitReady(TIMEOUT));
       if (cluster.figures(leader).differences() == 0) {
         // An election that nobody has asked for came first, so the damaged member has sent nothing.
@@ -237,7 +237,7 @@ final class DamagedFileIT {
   @Test
   void aBackupThatFindsDamageTellsTheMember() throws Exception {
     try (TestCluster cluster = filled(1)) {
-      Path unused = flipBit(cluster, "n1", ".blob");
+      var _ = flipBit(cluster, "n1", ".blob");
       assertThrows(
           StorageException.class, ((RaftNode) cluster.node("n1")).upkeep.checkpoints()::take);
       TestCluster.until("the report", () -> cluster.figures("n1").differences() > 0);
@@ -253,7 +253,7 @@ final class DamagedFileIT {
       Node other = cluster.node(cluster.other(name));
       // Or a read in the background could start the rebuild first.
       claimDamage(cluster, true);
-      Path unused = flipBit(cluster, name, ".blob");
+      var _ = flipBit(cluster, name, ".blob");
       // Without garbage, no merge would read the file.
       put(other, "key-19", "small");
       put(other, "a", "before");
@@ -343,7 +343,7 @@ final class DamagedFileIT {
   void aMemberTakesWritesDuringItsRepairAndHasThemAfterARestart() throws Exception {
     try (TestCluster cluster = filled(3)) {
       String name = cluster.follower();
-      Path unused = flipBit(cluster, name, ".blob");
+      var _ = flipBit(cluster, name, ".blob");
       StoreDamage damage = find(cluster, name);
       TestCluster.until(
           "the repair is near", () -> damage.known().isEmpty() || damage.lasting().toSeconds() > 8);
@@ -364,7 +364,7 @@ final class DamagedFileIT {
   @ValueSource(booleans = {false, true})
   void aSalvageHasEveryKeyThatItDoesNotReport(boolean writeMeetsDamage) throws Exception {
     try (TestCluster cluster = filled(1)) {
-      Path unused = flipBit(cluster, "n1", ".blob");
+      var _ = flipBit(cluster, "n1", ".blob");
       Node node = cluster.node("n1");
       put(node, "acknowledged", "value");
       Set<String> expected = new TreeSet<>(Set.of("acknowledged"));

@@ -35,8 +35,7 @@ final class EmbeddedMembers implements AutoCloseable {
   }
 
   URI url(String name) {
-    return urls.computeIfAbsent(
-        name, unused -> URI.create(scheme + "://127.0.0.1:" + FreePorts.next()));
+    return urls.computeIfAbsent(name, _ -> URI.create(scheme + "://127.0.0.1:" + FreePorts.next()));
   }
 
   EmbeddedSetup founder(String name, String... listed) {

@@ -34,7 +34,7 @@ final class MemoryBudgetIT {
   @SuppressWarnings("try") // The stores are only closed.
   void eachMemberHasTheLimitsOfItsBudget() {
     NodeProvider.Member small = open(16 * MIB);
-    try (Metastore unused = small.store()) {
+    try (var _ = small.store()) {
       NodeProvider.Member large = open(64 * MIB);
       try (Metastore alsoUnused = large.store()) {
         assertShares(small.node(), 16 * MIB);

@@ -226,7 +226,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** Returns the options of a replica with another engine. */
   NodeOptions replica(String name, StorageEngineProvider provider) {
-    ports.computeIfAbsent(name, unused -> FreePorts.next());
+    ports.computeIfAbsent(name, _ -> FreePorts.next());
     ClusterOptions joins = founding().withEntry(ClusterEntry.REPLICA);
     // With the default timeout, a pause of the machine would make the replica refuse calls.
     return Nodes.withRequestTimeout(options(name, provider, joins), Nodes.TIMEOUT.multipliedBy(2));
@@ -319,7 +319,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** Returns the metrics of a member since its first start. */
   Figures figures(String name) {
-    return figures.computeIfAbsent(name, unused -> new Figures());
+    return figures.computeIfAbsent(name, _ -> new Figures());
   }
 
   public Node node(String name) {

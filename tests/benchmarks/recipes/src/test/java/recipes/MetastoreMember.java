@@ -2,7 +2,6 @@ package recipes;
 
 import io.metastore.api.Bytes;
 import io.metastore.api.EmbeddedSetup;
-import io.metastore.api.Lock;
 import io.metastore.api.Metastore;
 import java.net.URI;
 import java.nio.file.Path;
@@ -40,7 +39,7 @@ record MetastoreMember(Metastore store) implements Member {
   @SuppressWarnings("try") // The action does not need the hold.
   public Call lock(String name, Runnable action) {
     return () -> {
-      try (Lock.Held unused = store.lock(name).acquire()) {
+      try (var _ = store.lock(name).acquire()) {
         action.run();
       }
     };

@@ -36,7 +36,7 @@ record DowngradeFacade(WritePath writes, ReadPath reads, String serverVersion) {
   private CompletableFuture<DowngradeResponse> validate(
       DowngradeRequest request, Duration timeout) {
     try {
-      String unused = target(request.getVersion());
+      var _ = target(request.getVersion());
     } catch (MetastoreException e) {
       return refused(e.code());
     }

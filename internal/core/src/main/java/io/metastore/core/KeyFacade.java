@@ -168,14 +168,14 @@ record KeyFacade(
       BiFunction<ReplyCollector, CompletableFuture<?>, CompletableFuture<OpenResponse<R>>> work) {
     ReplyCollector collector = collector();
     CompletableFuture<OpenResponse<R>> result = new CompletableFuture<>();
-    CompletableFuture<?> unused =
+    var _ =
         result.whenComplete(
             (response, failure) -> {
               if (failure != null) {
                 collector.close();
               }
             });
-    unused =
+    var _ =
         work.apply(collector, result)
             .whenComplete(
                 (response, failure) -> {

@@ -33,7 +33,7 @@ final class MetastoreExtension implements BeforeAllCallback, AfterAllCallback, P
     void close(TestStore store) {
       FutureTask<Boolean> task = new FutureTask<>(store::close, true);
       stores.add(task);
-      Thread unused = Thread.ofVirtual().name("metastore-junit/close").start(task);
+      var _ = Thread.ofVirtual().name("metastore-junit/close").start(task);
     }
 
     /** Waits for all stores. Throws if one did not close, which JUnit reports. */

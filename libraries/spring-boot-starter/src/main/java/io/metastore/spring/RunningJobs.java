@@ -84,7 +84,7 @@ final class RunningJobs
         all.add(target(bean));
       }
       switch (bean) {
-        case Metastore unused -> beans.registerDependentBean(name, ownName);
+        case Metastore _ -> beans.registerDependentBean(name, ownName);
         case ScheduledTaskHolder holder -> runs.add(holder.getScheduledTasks());
         case Executor executor -> {
           beans.registerDependentBean(ownName, name);

@@ -84,7 +84,7 @@ final class WatchDelivery extends ListeningWatch {
       woken = true;
       if (!running) {
         revision = watch.revision();
-        Thread unused = nextThread.get();
+        var _ = nextThread.get();
         running = true;
       }
     } finally {

@@ -98,10 +98,10 @@ public record AuditedRequest(
     return switch (request) {
       case AlarmRequest alarm -> alarm.getAction() != AlarmRequest.AlarmAction.GET;
       case MirrorCommand mirror -> mirror.hasUsers() || mirror.hasEnd();
-      case QuotaSetRequest unused -> true;
-      case QuotaRemoveRequest unused -> true;
+      case QuotaSetRequest _ -> true;
+      case QuotaRemoveRequest _ -> true;
       // Neither the request nor its response names the keys that it deletes.
-      case LeaseRevokeRequest unused -> !log.prefixes().isEmpty();
+      case LeaseRevokeRequest _ -> !log.prefixes().isEmpty();
       default -> ALWAYS_LOGGED.matcher(method).matches();
     };
   }
@@ -112,12 +112,12 @@ public record AuditedRequest(
       line.lowerPriority();
     }
     switch (subject) {
-      case AuthenticateRequest unused -> line.with("action", "Login");
+      case AuthenticateRequest _ -> line.with("action", "Login");
       case MirrorCommand mirror ->
           line.with("action", "Migrate").with("operation", mirror.getChangeCase());
       case QuotaSetRequest set -> RequestFields.copy(set, line.with("action", "QuotaSet"));
       case QuotaRemoveRequest one -> RequestFields.copy(one, line.with("action", "QuotaRemove"));
-      case QuotaListRequest unused -> line.with("action", "QuotaList");
+      case QuotaListRequest _ -> line.with("action", "QuotaList");
       default -> RequestFields.copy(subject, line);
     }
     switch (response) {

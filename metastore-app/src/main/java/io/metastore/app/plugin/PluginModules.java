@@ -8,7 +8,6 @@ import java.lang.module.ModuleFinder;
 import java.lang.module.ModuleReader;
 import java.lang.module.ModuleReference;
 import java.lang.module.ResolutionException;
-import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -84,19 +83,12 @@ final class PluginModules {
 
   /**
    * Lets the modules call native code if the plug-in's other jars may, because no option of the JVM
-   * reaches them. By reflection, because the methods came with Java 22.
+   * reaches them.
    */
+  @SuppressWarnings("restricted") // The start script allows this module native access.
   private static void shareNativeAccess(ModuleLayer.Controller controller, Module unnamed) {
-    try {
-      if (Runtime.version().feature() >= 22
-          && (boolean) Module.class.getMethod("isNativeAccessEnabled").invoke(unnamed)) {
-        Method enable = ModuleLayer.Controller.class.getMethod("enableNativeAccess", Module.class);
-        for (Module module : controller.layer().modules()) {
-          enable.invoke(controller, module);
-        }
-      }
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("cannot enable native access for a plug-in", e);
+    if (unnamed.isNativeAccessEnabled()) {
+      controller.layer().modules().forEach(controller::enableNativeAccess);
     }
   }
 

@@ -187,7 +187,7 @@ public final class Server implements AutoCloseable {
             && config.cluster().entry().may(ClusterEntry.Right.FOUND)
             && config.membership().automatic().isEmpty();
     try {
-      String unused = file.newPassword();
+      var _ = file.newPassword();
     } catch (StartException e) {
       if (alone) {
         throw e;

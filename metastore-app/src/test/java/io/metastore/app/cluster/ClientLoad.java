@@ -125,7 +125,7 @@ final class ClientLoad {
    * Stops the clients and reads every key through every member. Returns all recorded operations.
    */
   List<RecordedOperation> end() throws Exception {
-    List<RecordedOperation> unused = stop();
+    var _ = stop();
     for (String member : cluster.withClients()) {
       for (String key : keys()) {
         cluster.await(

@@ -91,7 +91,7 @@ final class LeaderLossMeasurement {
     CompletableFuture<Long> accepted = new CompletableFuture<>();
     for (int i = 0; !accepted.isDone(); i++) {
       String next = value + "-" + i;
-      Thread unused =
+      var _ =
           TestThread.start(
               () -> {
                 if (writer.run("k", new Action.Put(next)).isAcknowledged()) {

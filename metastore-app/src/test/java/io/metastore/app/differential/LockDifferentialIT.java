@@ -156,7 +156,7 @@ final class LockDifferentialIT {
       } else {
         again.setIgnoreValue(true);
       }
-      var unused = theirs.call(KVGrpc.getPutMethod(), again.build());
+      var _ = theirs.call(KVGrpc.getPutMethod(), again.build());
     }
     waiting.put(place, call);
     theirs.contend(place, call.method(), call.request());
@@ -175,7 +175,7 @@ final class LockDifferentialIT {
             .setKey(bytes(place))
             .setRev(free ? 2 + random.nextInt(STEPS) : 1)
             .setLease(lease);
-    boolean unused = waiting.keySet().stream().noneMatch(key -> key.endsWith("/" + lease));
+    boolean idle = waiting.keySet().stream().noneMatch(key -> key.endsWith("/" + lease));
     return switch (kind) {
       case 5 ->
           new Call(
@@ -192,7 +192,7 @@ final class LockDifferentialIT {
                   ResignRequest.newBuilder().setLeader(leader).build())
               : new Call(ElectionGrpc.getResignMethod(), ResignRequest.getDefaultInstance());
       case 8 ->
-          unused
+          idle
               ? new Call(
                   LeaseGrpc.getLeaseRevokeMethod(),
                   LeaseRevokeRequest.newBuilder().setID(lease).build())

@@ -115,7 +115,7 @@ final class StaleMemberIT {
                 .setUserGrantRole(
                     AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root")),
             AuthCommand.newBuilder().setEnable(AuthEnableRequest.getDefaultInstance()))) {
-      Message unused =
+      var _ =
           first
               .get()
               .auth()

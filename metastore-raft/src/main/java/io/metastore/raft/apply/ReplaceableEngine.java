@@ -126,7 +126,7 @@ public final class ReplaceableEngine implements BlobFileEngine {
           later -> {
             try (Cursor all = later.scan(keyspace, range, direction)) {
               while (!Thread.currentThread().isInterrupted() && all.next()) {
-                byte[] unused = all.value();
+                var _ = all.value();
               }
             }
           };

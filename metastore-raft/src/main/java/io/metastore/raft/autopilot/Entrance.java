@@ -110,7 +110,7 @@ public final class Entrance {
     StartingDirectory.requireUsable(options, own);
     if (archive != null && stored == null && !SetAside.folders(path).isEmpty()) {
       // The last epoch shows whether the data that are set aside still count.
-      var unused = archive.renew(own.clusterId());
+      var _ = archive.renew(own.clusterId());
     }
     InstanceState self = describe(stored);
     if (!self.getNewcomer()) {
@@ -199,10 +199,10 @@ public final class Entrance {
 
   /** Returns the hash of the backup in a restored directory on which no cluster has run yet. */
   static Optional<String> unusedRestore(Path directory) throws StartException {
-    boolean unused =
+    boolean neverRan =
         DataDirectory.owner(directory).filter(owner -> owner.founders().size() == 1).isPresent()
             && !DataDirectory.hasCommitted(directory);
-    return unused ? ClusterNote.RESTORED.read(directory) : Optional.empty();
+    return neverRan ? ClusterNote.RESTORED.read(directory) : Optional.empty();
   }
 
   private InstanceState describe(DataDirectory.@Nullable Identity stored)

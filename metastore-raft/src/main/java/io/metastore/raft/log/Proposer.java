@@ -227,7 +227,7 @@ public final class Proposer implements Consensus.Log {
       LOG.warn("log entry not submitted, its callers get a timeout", e);
       submitted = CompletableFuture.failedFuture(e);
     }
-    CompletableFuture<Void> unused =
+    var _ =
         submitted.whenComplete(
             (done, failure) -> {
               if (failure == null) {

@@ -64,7 +64,7 @@ public final class NodeOptionsCheck {
 
   private static void checkMemory(long bytes) throws StartException {
     try {
-      MemoryBudget unused = new MemoryBudget(bytes);
+      var _ = new MemoryBudget(bytes);
     } catch (IllegalArgumentException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }

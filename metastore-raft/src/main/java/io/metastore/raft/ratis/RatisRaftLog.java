@@ -80,7 +80,7 @@ public final class RatisRaftLog implements RaftLog {
 
   /** Called when the term, the leader, the role or the configuration may have changed. */
   public void stateChanged() {
-    State unused = state.get();
+    var _ = state.get();
   }
 
   @Override
@@ -215,7 +215,7 @@ public final class RatisRaftLog implements RaftLog {
    */
   public void purge(long index) {
     var log = ratis.division().getRaftLog();
-    CompletableFuture<Long> unused =
+    var _ =
         log.purge(Math.min(index, log.getNextIndex() - 2))
             .whenComplete(
                 (purged, failure) -> {

@@ -253,6 +253,6 @@ final class Download {
     PeerRequest.Builder end =
         PeerRequest.newBuilder().setSnapshotEnd(offer.getNumber()).setSnapshotRefused(refused);
     // Not awaited, because the sender removes an idle snapshot anyway.
-    CompletableFuture<PeerResponse> unused = peers.ask(from, end, PIECE_MAX);
+    var _ = peers.ask(from, end, PIECE_MAX);
   }
 }

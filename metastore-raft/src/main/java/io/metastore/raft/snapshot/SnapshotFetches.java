@@ -203,8 +203,7 @@ final class SnapshotFetches {
         thread.interrupt();
       }
     } else {
-      CompletableFuture<Void> unused =
-          fetch.snapshot.thenAccept(installed -> discard(installer, installed));
+      var _ = fetch.snapshot.thenAccept(installed -> discard(installer, installed));
     }
   }
 

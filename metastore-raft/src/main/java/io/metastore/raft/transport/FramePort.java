@@ -103,8 +103,7 @@ final class FramePort implements PeerPort {
         RequestKind kind = request.requestKind();
         CompletableFuture<Frame> answer = caller.answer(request);
         if (kind.isAnswered()) {
-          CompletableFuture<Void> unused =
-              answer.thenAccept(frame -> send(kind, frame, socket, answers));
+          var _ = answer.thenAccept(frame -> send(kind, frame, socket, answers));
         }
       }
     } catch (IOException | RuntimeException | OutOfMemoryError e) {

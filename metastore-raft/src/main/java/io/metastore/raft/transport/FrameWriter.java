@@ -3,7 +3,6 @@ package io.metastore.raft.transport;
 import io.metastore.raft.log.StageQueue;
 import io.metastore.raft.log.Wakeup;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -50,6 +49,6 @@ final class FrameWriter {
 
   /** Drops what is waiting, and all that comes later. */
   void close() {
-    List<Frame> unused = waiting.closeAndDrain();
+    var _ = waiting.closeAndDrain();
   }
 }

@@ -76,7 +76,7 @@ public final class SerialConnection extends AbstractInterruptibleChannel {
   /** Does the same as {@link #ask}, but proves no key. */
   byte[] exchange(RequestKind kind, byte[] body) throws IOException {
     long call = ++calls;
-    Greeting unused = peer(); // connects
+    var _ = peer(); // connects
     try {
       begin();
       channel.write(Frame.request(kind, call, body));

@@ -229,10 +229,10 @@ final class Connection implements AutoCloseable {
       Optional<Packet> first = introduction;
       if (first.isPresent()) {
         first.get().write(copy.far);
-        Packet unused = Packet.read(in);
+        var _ = Packet.read(in);
       }
       copy.deliver(request, true);
-      Request unused = copy.answered(Packet.read(in));
+      var _ = copy.answered(Packet.read(in));
     } catch (IOException ended) {
       // The member has refused the copy, or does not answer.
     }

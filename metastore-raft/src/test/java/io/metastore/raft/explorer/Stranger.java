@@ -64,7 +64,7 @@ final class Stranger {
     }
     for (AuthCommand.Builder command : commands) {
       // A command that is repeated fails, which does no harm.
-      Result<Message> unused =
+      var _ =
           Result.of(
               runs.getFirst(),
               node -> node.auth().change(Identity.TRUSTED, command.build(), Message.class, TIMEOUT),

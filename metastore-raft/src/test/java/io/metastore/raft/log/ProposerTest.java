@@ -503,7 +503,7 @@ final class ProposerTest {
   @Test
   void closeAfterTheLoopsWereCancelledLeavesNothingOpen() throws Exception {
     Proposer proposer = started(10, LONG);
-    List<FakeRaftLog.Submission> unused = occupyLog(proposer);
+    var _ = occupyLog(proposer);
     CompletableFuture<Reply> queued = proposer.propose(proposal("b"), LONG);
     scope.close();
     proposer.close();

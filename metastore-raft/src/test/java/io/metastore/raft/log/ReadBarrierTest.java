@@ -189,7 +189,7 @@ final class ReadBarrierTest {
   @Test
   void theThreadWithALateAnswerDoesNotRunTheReads() throws Exception {
     CompletableFuture<Thread> reader =
-        barrier(10, LONG).await().thenApply(unused -> Thread.currentThread());
+        barrier(10, LONG).await().thenApply(_ -> Thread.currentThread());
     TestTimer.SHARED.delay(Duration.ofMillis(25)).get();
 
     log.round().complete(null);

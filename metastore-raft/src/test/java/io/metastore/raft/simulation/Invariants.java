@@ -142,7 +142,7 @@ final class Invariants {
       Event event = change.message(false);
       if (change.revision().main() > recorded) {
         events
-            .computeIfAbsent(change.revision().main(), unused -> new ArrayList<>())
+            .computeIfAbsent(change.revision().main(), _ -> new ArrayList<>())
             .add(Watching.text(event));
       }
       KeyValue written = event.getKv();
@@ -193,7 +193,7 @@ final class Invariants {
   }
 
   private Lease lease(long id) {
-    return leases.computeIfAbsent(id, unused -> new Lease());
+    return leases.computeIfAbsent(id, _ -> new Lease());
   }
 
   private void requireNotEarly(long id, Lease lease) {

@@ -62,7 +62,7 @@ public final class Simulation implements LongFunction<String> {
 
   private String describe(long seed, Found found) {
     List<String> trace = new ArrayList<>();
-    Throwable unused = run(found.program(), found.schedule(), trace);
+    var _ = run(found.program(), found.schedule(), trace);
     return "seed %d: %s%nsmallest program, with schedule %d:%n%s%nwhat happened:%n%s"
         .formatted(
             seed,

@@ -83,7 +83,7 @@ final class PeerTlsTest {
   private static byte[] send(RequestKind kind, LocalPeer client) throws IOException {
     PeerAddress address = PeerAddress.anyMemberAt("127.0.0.1:" + listener.address().getPort());
     try (PeerChannel channel = client.transport().channel(address, client)) {
-      CallerProof unused = Dialer.open(channel, address, client, LONG, LONG);
+      var _ = Dialer.open(channel, address, client, LONG, LONG);
       channel.setReadTimeout(LONG);
       if (!kind.isAnswered()) {
         channel.write(Frame.request(kind, 1, new byte[0]));

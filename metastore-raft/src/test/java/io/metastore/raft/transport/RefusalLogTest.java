@@ -57,7 +57,7 @@ final class RefusalLogTest {
 
   private static String outcome(Attempt attempt) {
     try {
-      Greeting unused = attempt.open();
+      var _ = attempt.open();
       return "connected";
     } catch (IOException e) {
       return RefusalLog.reason(e).orElse(e.toString());

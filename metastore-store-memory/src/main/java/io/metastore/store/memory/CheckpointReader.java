@@ -69,7 +69,7 @@ final class CheckpointReader {
 
   /** Checks a file like {@link #read(Path)}, without the memory for its contents. */
   static void verify(Path file) {
-    Contents unused = open(file, false);
+    var _ = open(file, false);
   }
 
   private static Contents open(Path file, boolean keepsEntries) {

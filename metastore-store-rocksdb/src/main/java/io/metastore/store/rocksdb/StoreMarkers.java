@@ -39,7 +39,7 @@ final class StoreMarkers {
     }
     try {
       if (Files.exists(directory.resolve(MARKER))) {
-        DiskFormat unused = format(directory);
+        var _ = format(directory);
         return false;
       }
       if (isEmpty(directory) || Files.exists(directory.resolve(NEW_MARKER))) {

@@ -69,7 +69,7 @@ final class BusyProgramIT {
                 failure.printStackTrace();
                 Runtime.getRuntime().halt(1);
               });
-      Thread unused = Thread.ofVirtual().start(Job::new);
+      var _ = Thread.ofVirtual().start(Job::new);
       TAKEN.await();
       long began = System.nanoTime();
       Metastore remote = Patient.to(arguments[0]).connect();

@@ -72,7 +72,7 @@ final class ConnectFailuresTest {
   void writeThatWasSentHasAnUnknownOutcome() throws Exception {
     try (ServerSocket server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
         Metastore store = connect(server.getLocalPort())) {
-      Thread unused = Thread.ofVirtual().start(() -> greetOnly(server));
+      var _ = Thread.ofVirtual().start(() -> greetOnly(server));
       // A write that ends before there is a connection was not sent.
       Await.until(
           "a write is sent",

@@ -76,7 +76,7 @@ final class BuiltJars {
         Files.writeString(
             folder.resolve("module-info.java"), "module readme { requires io.metastore.api; }");
     String[] arguments = {
-      "--release=21",
+      "--release=25",
       "-p",
       of("metastore-api"),
       "-d",

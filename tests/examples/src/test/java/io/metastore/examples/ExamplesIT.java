@@ -3,7 +3,6 @@ package io.metastore.examples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.metastore.support.Etcd;
 import io.metastore.support.Installed;
@@ -124,9 +123,8 @@ final class ExamplesIT {
   }
 
   @Test
-  void firstProgramRunsAsAModuleOnTheOldestJdk() throws Exception {
-    Path tools = Path.of("../../target/jdk-21/bin").toAbsolutePath();
-    assumeTrue(Files.isDirectory(tools), "JDK 21 is missing; .ci/install installs it");
+  void firstProgramRunsAsAModule() throws Exception {
+    Path tools = Path.of(System.getProperty("java.home"), "bin");
     Path folder = FOLDER.resolve("module");
     Path target = Files.createDirectories(folder.resolve("target"));
     Files.createSymbolicLink(target.resolve("lib"), jobs.target().resolve("lib"));
@@ -192,7 +190,6 @@ final class ExamplesIT {
   void embeddingProgramRunsOnADirectoryAndFindsWhatItLeft() throws Exception {
     assertEquals(JOBS, wholeOutput(EMBEDDING.command("example.Jobs data")));
     assertTrue(EMBEDDING.run(jobs.folder(), "example.Jobs data").contains("/jobs/1 exists"));
-    assumeTrue(Runtime.version().feature() >= 25, "older runtimes have no start cache");
     EMBEDDING.run(jobs.folder(), "-XX:AOTCacheOutput=");
     assertTrue(Files.exists(jobs.folder().resolve("jobs.aot")));
     assertTrue(EMBEDDING.run(jobs.folder(), "-XX:AOTCache=").contains("/jobs/1 exists"));

@@ -36,7 +36,7 @@ final class EchoServer implements AutoCloseable {
           socket.close();
           return;
         }
-        Thread unused = Thread.ofVirtual().start(() -> echo(socket));
+        var _ = Thread.ofVirtual().start(() -> echo(socket));
       } catch (IOException e) {
         // The listener was closed.
       }

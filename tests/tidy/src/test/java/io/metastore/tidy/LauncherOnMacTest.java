@@ -29,13 +29,13 @@ class LauncherOnMacTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "Library/Java/JavaVirtualMachines/temurin-21.jdk",
-        "home/Library/Java/JavaVirtualMachines/openjdk-21",
-        "opt/homebrew/opt/openjdk@21/libexec/openjdk.jdk",
+        "Library/Java/JavaVirtualMachines/temurin-25.jdk",
+        "home/Library/Java/JavaVirtualMachines/openjdk-25",
+        "opt/homebrew/opt/openjdk@25/libexec/openjdk.jdk",
         "usr/local/opt/openjdk/libexec/openjdk.jdk"
       })
   void aJdkOfAnInstallerOfAnIdeOrOfHomebrewIsFound(String bundle) throws Exception {
-    Path jdk = machine.jdk(bundle + "/Contents/Home", "21");
+    Path jdk = machine.jdk(bundle + "/Contents/Home", "25");
     machine.onPath("mvn", "echo \"$JAVA_HOME\"");
 
     assertEquals(jdk.toString(), machine.run(sources.resolve("mvnw").toString()).output());

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LauncherTest {
   private static final String JAVA_THAT_TELLS_ITS_LOCALE =
       """
-      [ "$1" != -XshowSettings:properties ] || echo '  java.specification.version = 21' >&2
+      [ "$1" != -XshowSettings:properties ] || echo '  java.specification.version = 25' >&2
       echo "$LC_ALL"
       """;
 
@@ -40,7 +40,7 @@ class LauncherTest {
     Outcome outcome = mvnw();
     assertEquals(1, outcome.exitCode());
     assertEquals("", outcome.output());
-    assertTrue(outcome.errors().startsWith("mvnw: no JDK 21 or later found."), outcome::errors);
+    assertTrue(outcome.errors().startsWith("mvnw: no JDK 25 or later found."), outcome::errors);
     assertTrue(outcome.errors().contains("There is no Java in JAVA_HOME"), outcome::errors);
     assertTrue(outcome.errors().contains("Install one"), outcome::errors);
   }
@@ -48,13 +48,12 @@ class LauncherTest {
   @Test
   void whatIsTooOldIsListed() throws Exception {
     Path eight = machine.jdk("usr/lib/jvm/eight", "1.8");
-    Path seventeen = machine.jdk("opt/seventeen", "17");
+    Path older = machine.jdk("opt/older", "21");
     Path runtime = machine.runtime("usr/lib/jvm/runtime", "25");
-    machine.set("JAVA_HOME", seventeen.toString());
+    machine.set("JAVA_HOME", older.toString());
     Outcome outcome = mvnw();
     assertEquals(1, outcome.exitCode());
-    assertTrue(
-        outcome.errors().contains("  JAVA_HOME=" + seventeen + ": Java 17"), outcome::errors);
+    assertTrue(outcome.errors().contains("  JAVA_HOME=" + older + ": Java 21"), outcome::errors);
     assertTrue(outcome.errors().contains("  " + eight + ": Java 8"), outcome::errors);
     assertTrue(
         outcome.errors().contains(runtime + ": Java 25, but without javac"), outcome::errors);
@@ -65,7 +64,7 @@ class LauncherTest {
    */
   @Test
   void javaGetsAUtf8LocaleEverywhere() throws Exception {
-    machine.jdk("usr/lib/jvm/good", "21");
+    machine.jdk("usr/lib/jvm/good", "25");
     machine.onPath("mvn", "echo \"$LC_ALL\"");
     assertEquals("C.UTF-8", mvnw().output(), "no program locale");
     machine.onPath("locale", "echo ANSI_X3.4-1968");
@@ -82,7 +81,7 @@ class LauncherTest {
   @Test
   void theNewestOfTheUsualFoldersIsTaken() throws Exception {
     machine.onPath("mvn", "echo \"$JAVA_HOME $*\"");
-    machine.jdk("usr/lib/jvm/a", "21");
+    machine.jdk("usr/lib/jvm/a", "25");
     Path newest = machine.jdk("home/.sdkman/candidates/java/b", "26");
     machine.jdk("opt/c", "25");
     assertEquals(newest + " -q verify", mvnw("-q", "verify").output());
@@ -92,10 +91,10 @@ class LauncherTest {
   void javaHomeAndPathWinOverNewerOnes() throws Exception {
     machine.onPath("mvn", "echo \"$JAVA_HOME\"");
     machine.jdk("usr/lib/jvm/newest", "26");
-    Path onPath = machine.jdk("elsewhere/21", "21");
+    Path onPath = machine.jdk("elsewhere/25", "25");
     Files.createSymbolicLink(folder.resolve("path/java"), onPath.resolve("bin/java"));
     assertEquals(onPath.toString(), mvnw().output());
-    Path chosen = machine.jdk("elsewhere/22", "22");
+    Path chosen = machine.jdk("elsewhere/26", "26");
     machine.set("JAVA_HOME", chosen.toString());
     assertEquals(chosen.toString(), mvnw().output());
   }
@@ -103,8 +102,8 @@ class LauncherTest {
   @Test
   void aJavaHomeThatIsTooOldOrEmptyIsPassedOver() throws Exception {
     machine.onPath("mvn", "echo \"$JAVA_HOME\"");
-    Path good = machine.jdk("usr/lib/jvm/good one", "21");
-    machine.set("JAVA_HOME", machine.jdk("elsewhere/17", "17").toString());
+    Path good = machine.jdk("usr/lib/jvm/good one", "25");
+    machine.set("JAVA_HOME", machine.jdk("elsewhere/21", "21").toString());
     assertEquals(good.toString(), mvnw().output());
     machine.set("JAVA_HOME", "/nowhere");
     assertEquals(good.toString(), mvnw().output());
@@ -121,7 +120,7 @@ class LauncherTest {
 
   @Test
   void mavensExitCodeIsPassedOn() throws Exception {
-    machine.jdk("usr/lib/jvm/good", "21");
+    machine.jdk("usr/lib/jvm/good", "25");
     machine.onPath("mvn", "exit 3");
     assertEquals(3, mvnw().exitCode());
   }
@@ -129,7 +128,7 @@ class LauncherTest {
   @Test
   void theBundledRuntimeComesFirst() throws Exception {
     Path home = machine.distribution("app", sources);
-    machine.runtime("app/runtime", "21");
+    machine.runtime("app/runtime", "25");
     machine.set("JAVA_HOME", machine.jdk("elsewhere/25", "25").toString());
     machine.set("METASTORE_JAVA_OPTS", "-Xmx2g -Da=b");
     Outcome outcome = machine.run(home.resolve("bin/metastore").toString(), "serve", "two words");
@@ -281,7 +280,7 @@ class LauncherTest {
   @Test
   void aDistributionRunsOnAnyRuntimeFoundAndThroughLinks() throws Exception {
     Path home = machine.distribution("an app", sources);
-    machine.runtime("usr/lib/jvm/runtime", "21");
+    machine.runtime("usr/lib/jvm/runtime", "25");
     Path link = Files.createSymbolicLink(folder.resolve("link"), home.resolve("bin/metastore"));
     Outcome outcome = machine.run(link.toString());
     assertEquals(7, outcome.exitCode(), outcome::errors);
@@ -294,7 +293,7 @@ class LauncherTest {
     Outcome outcome = machine.run(home.resolve("bin/metastore").toString());
     assertEquals(1, outcome.exitCode());
     assertTrue(
-        outcome.errors().startsWith("metastore: no Java 21 or later found."), outcome::errors);
+        outcome.errors().startsWith("metastore: no Java 25 or later found."), outcome::errors);
   }
 
   @Test

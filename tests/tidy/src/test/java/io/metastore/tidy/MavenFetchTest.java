@@ -34,7 +34,7 @@ class MavenFetchTest {
   @BeforeEach
   void serveAMaven() throws Exception {
     machine = new FakeMachine(folder);
-    machine.jdk("usr/lib/jvm/good", "21");
+    machine.jdk("usr/lib/jvm/good", "25");
     machine.install("mkdir", "mktemp", "mv", "rm", "tar", "gzip", "sha512sum", "shasum");
     machine.set("XDG_CACHE_HOME", folder.resolve("a cache").toString());
     Path sources = SourceTree.find().root();

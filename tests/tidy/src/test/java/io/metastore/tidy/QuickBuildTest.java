@@ -26,7 +26,7 @@ class QuickBuildTest {
     Path sources = SourceTree.find().root();
     machine = new FakeMachine(folder);
     machine.install("cat", "mkdir", "tail");
-    machine.jdk("usr/lib/jvm/21", "21");
+    machine.jdk("usr/lib/jvm/25", "25");
     machine.distribution(".", sources);
     Files.copy(sources.resolve("mvnw"), folder.resolve("mvnw"));
   }

@@ -56,7 +56,6 @@ final class LargeDeleteTest {
                     "-Xmx" + heap,
                     "-XX:+UseSerialGC",
                     "-XX:+ExitOnOutOfMemoryError",
-                    "-XX:+IgnoreUnrecognizedVMOptions",
                     "--enable-native-access=ALL-UNNAMED",
                     "-Djava.io.tmpdir=" + temp,
                     "-cp",

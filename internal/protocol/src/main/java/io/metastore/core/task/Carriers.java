@@ -15,8 +15,8 @@ public final class Carriers {
 
   /**
    * Carriers beyond the number of processors. A stalled disk pins the carrier of each task that
-   * waits for it in native code, and on Java 21 also of those that wait for one of Ratis' monitors.
-   * This is more than a member has such tasks. The JVM starts a carrier only when it needs one.
+   * waits for it in native code. This is more than a member has such tasks. The JVM starts a
+   * carrier only when it needs one.
    *
    * <p>With two processors there are 32 carriers. One more would double the scheduler's table of
    * queues, which each carrier scans before it sleeps.

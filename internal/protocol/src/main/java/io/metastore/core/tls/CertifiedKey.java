@@ -55,7 +55,7 @@ public record CertifiedKey(X509Certificate certificate, PrivateKey key) {
       generator.initialize(new ECGenParameterSpec("secp256r1"));
       return generator.generateKeyPair();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException(KeyAlgorithm.NO_CURVES, e);
+      throw new IllegalStateException("cannot make an ECDSA key", e);
     }
   }
 

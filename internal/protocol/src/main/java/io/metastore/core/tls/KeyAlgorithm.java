@@ -6,7 +6,6 @@ import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.Security;
 import java.security.Signature;
 import java.security.interfaces.ECPublicKey;
 import java.security.spec.ECParameterSpec;
@@ -21,13 +20,6 @@ enum KeyAlgorithm {
   RSA("RSA", "SHA256withRSA", "2a864886f70d01010b"),
   ECDSA("EC", "SHA256withECDSA", "2a8648ce3d040302"),
   ED25519("EdDSA", "Ed25519", "2b6570");
-
-  /**
-   * Up to Java 21, jlink leaves that module out. We cannot require it, because it is deprecated
-   * since.
-   */
-  static final String NO_CURVES =
-      "this Java runtime has no elliptic curves: link it with the module jdk.crypto.ec";
 
   private static final String RSA_KEY = "2a864886f70d010101";
   private static final String EC_KEY = "2a8648ce3d0201";
@@ -51,12 +43,6 @@ enum KeyAlgorithm {
     return Stream.of(values())
         .filter(algorithm -> algorithm.name.equals(key.getAlgorithm()))
         .findFirst();
-  }
-
-  /** Returns true if the runtime has ECDSA and Ed25519. */
-  static boolean hasCurves() {
-    return Stream.of(Security.getProviders())
-        .anyMatch(provider -> provider.getService("KeyFactory", ECDSA.name) != null);
   }
 
   /** Returns the JDK's name for keys of this algorithm. */

@@ -53,10 +53,6 @@ record OwnCertificate(Path file, List<X509Certificate> chain, PrivateKey key, In
       KeyFiles files, FileContents contents, X509Certificate certificate, Flaws flaws)
       throws TlsException {
     Path file = files.key();
-    if (!certificate.getPublicKey().getAlgorithm().equals(KeyAlgorithm.RSA.jdkName())
-        && !KeyAlgorithm.hasCurves()) {
-      throw new TlsException(file, KeyAlgorithm.NO_CURVES);
-    }
     KeyAlgorithm algorithm =
         KeyAlgorithm.of(certificate.getPublicKey())
             .orElseThrow(

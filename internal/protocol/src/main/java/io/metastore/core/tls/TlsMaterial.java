@@ -18,7 +18,6 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checked certificates, keys and authorities. Immutable.
@@ -51,10 +50,6 @@ record TlsMaterial(
   static TlsMaterial of(TlsOptions options, FileContents contents, Instant now)
       throws TlsException {
     Map<Path, Instant> expiries = new TreeMap<>();
-    if (!KeyAlgorithm.hasCurves()) {
-      LoggerFactory.getLogger(TlsMaterial.class)
-          .warn("TLS may fail, because {}", KeyAlgorithm.NO_CURVES);
-    }
     Flaws flaws = new Flaws();
     OwnKeys keys = OwnKeys.none();
     List<List<X509Certificate>> own = List.of();

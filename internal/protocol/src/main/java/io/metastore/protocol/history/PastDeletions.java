@@ -79,8 +79,8 @@ record PastDeletions(Metastore store, Bytes key, RangeResult now) {
 
   private static void fail(WatchOutcome outcome) {
     throw switch (outcome) {
-      case WatchOutcome.Compacted unused -> MetastoreException.of(ErrorCode.COMPACTED);
-      case WatchOutcome.Closed unused -> MetastoreException.of(ErrorCode.STOPPED);
+      case WatchOutcome.Compacted _ -> MetastoreException.of(ErrorCode.COMPACTED);
+      case WatchOutcome.Closed _ -> MetastoreException.of(ErrorCode.STOPPED);
       case WatchOutcome.Failed failed -> failed.cause();
     };
   }

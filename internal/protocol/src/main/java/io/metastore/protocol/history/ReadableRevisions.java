@@ -36,7 +36,7 @@ public record ReadableRevisions(Metastore store, Bytes key) {
       var _ = watch.poll(ANSWER_MAX);
       return switch (watch.outcome().orElseThrow(() -> MetastoreException.of(ErrorCode.TIMEOUT))) {
         case WatchOutcome.Compacted compacted -> compacted.revision();
-        case WatchOutcome.Closed unusedClosed -> throw MetastoreException.of(ErrorCode.STOPPED);
+        case WatchOutcome.Closed _ -> throw MetastoreException.of(ErrorCode.STOPPED);
         case WatchOutcome.Failed failed -> throw failed.cause();
       };
     }

@@ -111,7 +111,7 @@ public final class TypedMetastore implements RecipeStore {
     recipes = new RecipeSlot(time -> renewals.started().delay(time));
     closing = new AtomicBoolean();
     closed = new CompletableFuture<>();
-    CompletableFuture<Boolean> unused =
+    var _ =
         stopped.handle((done, failure) -> failure != null && ended.completeExceptionally(failure));
   }
 

@@ -75,7 +75,7 @@ final class AuthorityExpiryTest {
     assertCounts(old, server);
 
     // The client's connection outlasts a renewal of the server's certificate.
-    KeyFiles unused = issuedBy(next, "server");
+    var _ = issuedBy(next, "server");
     server.follow();
     server.follow();
     assertCounts(old, server);

@@ -100,7 +100,7 @@ final class TypedLeaseTest {
       // From here on, no pause of the machine ends the lease.
       renewals.take().grant(TTL);
       Renewal slow = renewals.take();
-      Renewal unused = renewals.take();
+      var _ = renewals.take();
       assertTrue(lease.isAlive());
       slow.grant(Duration.ZERO);
       assertFalse(lease.isAlive());

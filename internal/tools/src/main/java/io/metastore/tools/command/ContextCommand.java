@@ -1,6 +1,5 @@
 package io.metastore.tools.command;
 
-import io.metastore.api.ConnectOptions;
 import io.metastore.tools.context.ClusterAccess;
 import io.metastore.tools.context.ContextFile;
 import io.metastore.tools.terminal.CommandFailure;
@@ -34,7 +33,7 @@ final class ContextCommand extends ClientCommand {
           if (context.get("endpoints").isEmpty()) {
             throw CommandFailure.usage("a context needs --endpoints");
           }
-          ConnectOptions unused = context.anonymousConnection();
+          var _ = context.anonymousConnection();
           if (savePassword) {
             String user =
                 context

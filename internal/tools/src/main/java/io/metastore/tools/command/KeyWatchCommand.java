@@ -107,8 +107,7 @@ final class KeyWatchCommand extends ConnectedCommand {
                   + compacted.revision()
                   + " are compacted, or the store was restored");
       case WatchOutcome.Failed failed -> failed.cause();
-      case WatchOutcome.Closed unused ->
-          new CommandFailure(ExitCodes.FAILED, "the watch has ended");
+      case WatchOutcome.Closed _ -> new CommandFailure(ExitCodes.FAILED, "the watch has ended");
     };
   }
 

@@ -114,14 +114,14 @@ public final class ContextFile {
 
   /** Makes a context the default, and saves the file. */
   public void use(String name) throws IOException {
-    ClusterAccess unused = named(name);
+    var _ = named(name);
     current = name;
     save();
   }
 
   /** Removes a context, and saves the file. */
   public void delete(String name) throws IOException {
-    ClusterAccess unused = named(name);
+    var _ = named(name);
     contexts.remove(name);
     if (name.equals(current)) {
       current = null;

@@ -83,7 +83,7 @@ public record StandardStreams(
   }
 
   /** Asks for a password without showing it; empty if input or output is no terminal. */
-  // Java 22 to 24 have a console without a terminal, which the first condition covers.
+  // Without a terminal, Java 25 has no console.
   @SuppressWarnings("SystemConsoleNull")
   public Optional<String> askPassword(String prompt) {
     Console console = isInteractive() && terminals.contains(1) ? System.console() : null;

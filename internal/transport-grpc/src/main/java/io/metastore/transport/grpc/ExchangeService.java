@@ -75,7 +75,7 @@ final class ExchangeService extends ServerCall.Listener<byte[]> {
     } catch (IllegalArgumentException e) {
       throw new ProtocolException("the other side sent an unknown kind of request");
     }
-    CompletableFuture<Void> unused = answer.thenAccept(frame -> call.sendMessage(frame.encoded()));
+    var _ = answer.thenAccept(frame -> call.sendMessage(frame.encoded()));
   }
 
   @Override

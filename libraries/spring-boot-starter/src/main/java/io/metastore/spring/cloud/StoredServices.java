@@ -48,7 +48,7 @@ final class StoredServices implements ServiceRegistry<Registration> {
     if (service.contains("/")) {
       throw new IllegalArgumentException("the service name " + service + " has a slash");
     }
-    String unused = InstanceUrl.of(instance);
+    var _ = InstanceUrl.of(instance);
   }
 
   @Override

@@ -21,7 +21,7 @@ final class ImportedKeys {
   List<KeyValue> of(ConfigImport location) {
     String prefix = location.prefix();
     String wider = byPrefix.keySet().stream().filter(prefix::startsWith).findFirst().orElse(prefix);
-    return byPrefix.computeIfAbsent(wider, unused -> reader.apply(location)).stream()
+    return byPrefix.computeIfAbsent(wider, _ -> reader.apply(location)).stream()
         .filter(entry -> entry.keyText().startsWith(prefix))
         .toList();
   }

@@ -76,9 +76,7 @@ record PropertyLayer(String mark, String name, Map<String, Object> values) {
     for (PropertyLayer layer : layers) {
       layer.values.forEach(
           (name, value) ->
-              found
-                  .computeIfAbsent(name, unused -> new ArrayList<>())
-                  .add(List.of(layer.mark, value)));
+              found.computeIfAbsent(name, _ -> new ArrayList<>()).add(List.of(layer.mark, value)));
     }
     return found;
   }

@@ -71,7 +71,7 @@ final class TrialBinder {
     return new PropertySource<Object>(random.getName(), random.getSource()) {
       @Override
       public @Nullable Object getProperty(String key) {
-        return draws.computeIfAbsent(current + " " + key, unused -> random.getProperty(key));
+        return draws.computeIfAbsent(current + " " + key, _ -> random.getProperty(key));
       }
     };
   }

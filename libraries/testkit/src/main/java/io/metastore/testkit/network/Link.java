@@ -73,7 +73,7 @@ public final class Link implements AutoCloseable {
     while (!closed) {
       try {
         Socket near = listener.accept();
-        Thread unused = Thread.ofVirtual().name("relay " + address()).start(() -> relay(near));
+        var _ = Thread.ofVirtual().name("relay " + address()).start(() -> relay(near));
       } catch (IOException e) {
         // The link was closed, or a client gave up before its connection was accepted.
       }

@@ -72,7 +72,6 @@ final class EngineProcess {
     List<String> command = ShortJvm.command();
     // Engines may unpack native code there, which a killed process leaves behind.
     command.add("-Djava.io.tmpdir=" + childTemp);
-    command.add("-XX:+IgnoreUnrecognizedVMOptions");
     command.add("--enable-native-access=ALL-UNNAMED");
     command.add("-XX:+UseSerialGC");
     command.add("-cp");

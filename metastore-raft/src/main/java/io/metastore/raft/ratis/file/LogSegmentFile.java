@@ -218,10 +218,10 @@ record LogSegmentFile(Path path, long first, long last) {
 
   private static long index(byte[] bytes, int at) throws IOException {
     CodedInputStream in = CodedInputStream.newInstance(bytes, at, bytes.length - at);
-    int unusedSize = in.readRawVarint32();
+    var _ = in.readRawVarint32();
     int tag = in.readTag();
     if (tag == TERM_TAG) {
-      long unusedTerm = in.readUInt64();
+      var _ = in.readUInt64();
       tag = in.readTag();
     }
     // Protobuf omits an index of 0.

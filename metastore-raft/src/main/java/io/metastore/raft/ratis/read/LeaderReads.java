@@ -93,7 +93,7 @@ public final class LeaderReads {
       if (needed) {
         askNow(sender, term, confirmation);
       }
-      CompletableFuture<Void> unused =
+      var _ =
           confirmation.whenComplete(
               (leads, failure) -> {
                 if (failure != null) {
@@ -111,14 +111,14 @@ public final class LeaderReads {
           new RetryableException("the members of the cluster are changing", null));
     }
     // The remaining ones are not needed: a follower that is down would keep them.
-    CompletableFuture<Void> unused =
+    var _ =
         outcome.whenComplete(
             (majority, failure) -> confirmations.forEach(rest -> rest.complete(null)));
     return outcome;
   }
 
   private void askNow(EntrySender sender, long term, CompletableFuture<Void> confirmation) {
-    CompletableFuture<Long> unused =
+    var _ =
         latestTerm
             .apply(sender.getFollowerId())
             .whenComplete(

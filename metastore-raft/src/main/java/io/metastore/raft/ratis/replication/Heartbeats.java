@@ -157,8 +157,7 @@ public final class Heartbeats {
   /** Completes a confirmation on another thread, because it may go on with a read. */
   void complete(CompletableFuture<Void> confirmation) {
     if (!confirmation.isDone()) {
-      CompletableFuture<Void> unused =
-          confirmation.completeAsync(() -> null, peers.settings().timer());
+      var _ = confirmation.completeAsync(() -> null, peers.settings().timer());
     }
   }
 

@@ -172,7 +172,7 @@ final class ReadableRows {
       if (!rows.next()) {
         return false;
       }
-      byte[] unused = rows.value();
+      var _ = rows.value();
       return true;
     }
   }

@@ -327,6 +327,18 @@ abstract class ClientKeysContract {
   }
 
   @Test
+  void anExportWithoutValuesCreatesKeysAndEmptiesNone() {
+    Bytes export = Bytes.of("{\"kvs\":[{\"key\":\"L2E=\",\"mod_revision\":2}]}");
+    call().input(export).run("import - --prefix /bare").ok();
+    call().input(export).run("import - --prefix /bare").ok();
+    assertEquals("", run("get /bare/a").ok());
+
+    put("/bare/a", "kept");
+    call().input(export).run("import - --prefix /bare").failed(ExitCodes.CONFLICT, "would lose");
+    assertEquals("kept", run("get /bare/a").ok());
+  }
+
+  @Test
   void aWatchPrintsPastAndNewChanges() throws Exception {
     long at = put("/w/a", "1");
     ClientCall watch = call();

@@ -31,7 +31,7 @@ final class EditedExportsTest {
           {'L2E=':'MQ=='}                                       | 4 | keys look like etcd | all    | 1
           [{'key':'/a','value':'MQ=='}]                         | 0 | looks like Base64   | values | 1
           {'kvs':[{'key':'/a','value':'true'}]}                 | 4 | key looks like text | none   | true
-          [{'key':'/a','flags':0,'value':'8080'}]               | 4 | looks like text     | none   | 8080
+          [{'key':'/a','flags':0,'value':'8080'}]               | 0 | looks like text     | none   | 8080
           """)
   void aDoubtfulEncodingIsNamedAndTheFlagDecides(
       String json, int exitCode, String doubt, String fields, String value) throws Exception {
@@ -41,6 +41,27 @@ final class EditedExportsTest {
     assertEquals(
         new Command(0, "/a\t" + value + "\n", "Would write 1 key.\n"),
         dryRun(json, "--base64=" + fields));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          {'kvs':[{'key':'L2E=','mod_revision':2,'value':'true'}]}         | the value looks like text
+          {'kvs':[{'key':'L2E=','mod_revision':2,'vaule':'MQ=='}]}         | "vaule" is ignored
+          {'kvs':[{'key':'L2E=','mod_revision':2}]}                        | --keys-only
+          {'kvs':[{'key':'L2E=','value':'MQ=='}],'/b':'2'}                 | "/b" is ignored
+          {'kvs':[{'key':'L2E=','value':'MQ=='}],'more':true}              | etcd has more keys
+          {'count':2,'more':true,'kvs':[{'key':'L2E=','value':'MQ=='}]}    | etcd has more keys
+          """)
+  void whatEtcdMayHaveWrittenIsImportedAndTheDoubtIsNamed(String json, String doubt)
+      throws Exception {
+    Command read = dryRun(json, "--format=json");
+    assertEquals(0, read.exitCode(), read::toString);
+    assertTrue(read.output().startsWith("/a\t"), read::toString);
+    assertTrue(read.errors().contains(doubt), read::toString);
   }
 
   @Test

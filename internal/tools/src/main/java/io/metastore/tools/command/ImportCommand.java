@@ -5,6 +5,7 @@ import io.metastore.protocol.history.BatchedWrites;
 import io.metastore.protocol.history.BatchedWrites.TxnCount;
 import io.metastore.protocol.history.BatchedWrites.Write;
 import io.metastore.protocol.history.BatchedWrites.Written;
+import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.OutputRow;
 import io.metastore.tools.terminal.OutputTable;
@@ -19,6 +20,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -75,6 +78,9 @@ final class ImportCommand extends ClientCommand {
   private long keys;
   private long skipped;
 
+  // An export of empty values cannot be told from one without values, so it replaces no value.
+  private boolean keysOnly = true;
+
   @Override
   String permission() {
     return Remedies.eachKey("write", "that --dry-run lists, or with --prefix for their prefix");
@@ -110,6 +116,7 @@ final class ImportCommand extends ClientCommand {
       try (ProgressBar bar = out().progress("Checking", channel.size())) {
         file.check(
                 entry -> {
+                  keysOnly &= entry.valueOmitted();
                   if (!isWanted(entry)) {
                     skipped++;
                     return;
@@ -122,6 +129,9 @@ final class ImportCommand extends ClientCommand {
                 },
                 bar::show)
             .forEach(out()::note);
+      }
+      if (keysOnly && keys > 0) {
+        out().note("No entry has a value, as after --keys-only. New keys get an empty one.");
       }
       if (skipped > 0) {
         out().note("Skipped " + Notation.count(skipped, "key") + " with a lease; see --leased.");
@@ -190,8 +200,8 @@ final class ImportCommand extends ClientCommand {
       written =
           bulk.run(
               () -> {
-                read(file, entry -> writes.add(Write.put(entry.key(), entry.value())));
-                return writes.finish();
+                read(file, entry -> writes.add(write(entry)));
+                return requireNoValueLost(writes.finish());
               },
               cause -> undo(writes.previousRevision()) + " To finish it, run the import again.");
     }
@@ -206,6 +216,22 @@ final class ImportCommand extends ClientCommand {
                 .formatted(
                     Notation.count(written.written(), "key"),
                     Notation.count(written.transactions(), "transaction")));
+  }
+
+  private Write write(KeyFile.Entry entry) {
+    return keysOnly
+        ? new Write(entry.key(), Optional.of(entry.value()), OptionalLong.of(0), false)
+        : Write.put(entry.key(), entry.value());
+  }
+
+  private static Written requireNoValueLost(Written written) {
+    if (written.conflicts().isEmpty()) {
+      return written;
+    }
+    throw new CommandFailure(
+        ExitCodes.CONFLICT,
+        OutputTable.beginning(written.conflicts().getFirst())
+            + " would lose its value: export without --keys-only, or delete the key first");
   }
 
   private static String undo(long revision) {

@@ -25,10 +25,14 @@ final class Base64Text {
     return TEXT.matcher(meaning(field)).matches();
   }
 
-  /** Returns true if a field is no Base64, or is a word that would only decode by chance. */
-  static boolean isTyped(String field) {
-    return meaning(field.replace("\n", "")).isEmpty()
-        || (WORDS.matcher(field).matches() && !isEncoded(field));
+  /** Returns true if a field is Base64 as tools write it, perhaps in several lines. */
+  static boolean isValid(String field) {
+    return !meaning(field.replace("\n", "")).isEmpty();
+  }
+
+  /** Returns true if a field is a word, which may decode only by chance. */
+  static boolean isWord(String field) {
+    return WORDS.matcher(field).matches() && !isEncoded(field);
   }
 
   /** Returns the decoded text; empty unless it is Base64 exactly as tools write it. */

@@ -48,9 +48,11 @@ public record KeyFile(
    *
    * @param line the line at which it begins, from 1
    * @param leased true if the key had a lease where it was exported
+   * @param valueOmitted true if the entry lacks the field, as etcd's does for an empty value
    * @param remark what the user should know about it; empty for nothing
    */
-  public record Entry(Bytes key, Bytes value, long line, boolean leased, String remark) {}
+  public record Entry(
+      Bytes key, Bytes value, long line, boolean leased, boolean valueOmitted, String remark) {}
 
   /** Returns JSON for a file that begins with a bracket or a brace, otherwise YAML. */
   public static KeyFileFormat guessFormat(FileChannel file, String name) throws IOException {
@@ -112,7 +114,13 @@ public record KeyFile(
                     .formatted(size, entryBytesMax));
           }
           entries.accept(
-              new Entry(key, entry.value(), entry.line(), entry.leased(), entry.remark()));
+              new Entry(
+                  key,
+                  entry.value(),
+                  entry.line(),
+                  entry.leased(),
+                  entry.valueOmitted(),
+                  entry.remark()));
           progress.accept(text.charsRead());
         };
     return new KeyFileParser(

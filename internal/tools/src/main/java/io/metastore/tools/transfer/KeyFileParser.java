@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -45,16 +46,26 @@ final class KeyFileParser {
       "keys and values are text, not lists or mappings: put this one in quotes";
   private static final String PART_OF_ETCD =
       "the keys look like etcd's Base64: add --base64=all to decode keys and values, or --base64=none";
-  private static final String LIMITED = "etcd has more keys: export them without --limit";
+  private static final int DOUBTS_MAX = 20;
   private static final String NO_VALUE = "has no value, so the key gets an empty one.";
   private static final String EXPORTS =
       "Export with `etcdctl get --prefix -w json` or `consul kv export`";
+
+  /** What the form of the file says about a field. */
+  private enum Form {
+    TEXT,
+    /** Base64 in an entry that a person has written or shortened. */
+    TRIMMED,
+    /** Base64 in an entry as a tool writes it, which may stand for any bytes. */
+    EXPORTED
+  }
 
   private final SavedText text;
   private final FileTokens tokens;
   private final Base64Fields encoding;
   private final Consumer<KeyFile.Entry> entries;
-  private final List<String> doubts = new ArrayList<>();
+  // The first line of each doubt, by its text.
+  private final Map<String, Long> doubts = new LinkedHashMap<>();
   // By "key" and "value": the line of the first field that is taken as text, as long as all such
   // fields are Base64 of a text; otherwise 0.
   private final Map<String, Long> allEncodedFrom = new HashMap<>();
@@ -92,11 +103,17 @@ final class KeyFileParser {
     }
     // No refusal, because programs do store Base64, such as tokens.
     if (allEncodedFrom.getOrDefault("value", 0L) > 0) {
-      doubts.add(
-          allEncodedFrom.get("value")
-              + ": the value looks like Base64, but is taken as text; see --base64.");
+      doubt(
+          allEncodedFrom.getOrDefault("value", 0L),
+          "the value looks like Base64, but is taken as text; see --base64.");
     }
-    return doubts;
+    return doubts.entrySet().stream().map(each -> each.getValue() + ": " + each.getKey()).toList();
+  }
+
+  private void doubt(long line, String doubt) {
+    if (doubts.size() < DOUBTS_MAX) {
+      doubts.putIfAbsent(doubt, line);
+    }
   }
 
   private void mapping() throws IOException {
@@ -105,15 +122,13 @@ final class KeyFileParser {
     List<Map.Entry<Token, Token>> leading = new ArrayList<>();
     for (Token key = tokens.next(); key.kind() != Kind.CLOSE; key = tokens.next()) {
       Token value = tokens.next();
-      boolean nested = value.kind() == Kind.MAPPING || value.kind() == Kind.LIST;
+      boolean nested = isNested(value);
       if (!nested && before.isEmpty() && leading.size() < 2 && key.text().matches("count|more")) {
         leading.add(Map.entry(key, value));
         continue;
       }
       if (nested && before.isEmpty() && key.text().matches("header|kvs")) {
-        if (leading.stream().anyMatch(field -> field.getValue().text().equals("true"))) {
-          throw text.mistake(key.line(), LIMITED);
-        }
+        leading.forEach(field -> figureOfEtcd(field.getKey(), field.getValue()));
         responseOfEtcd(key, value);
         return;
       }
@@ -130,8 +145,7 @@ final class KeyFileParser {
         throw text.mistake(key.line(), refusal);
       }
       if (LIKE_AN_ENTRY.contains(before + " " + key.text())) {
-        doubts.add(
-            key.line() + ": looks like a single entry of an export, but its fields become keys.");
+        doubt(key.line(), "looks like a single entry of an export, but its fields become keys.");
       }
       before = key.text();
       drain(leading);
@@ -147,79 +161,114 @@ final class KeyFileParser {
 
   private KeyFile.Entry pair(Token key, Token value) {
     return new KeyFile.Entry(
-        key(key, false),
-        value(value, false),
+        key(key, Form.TEXT),
+        value(value, Form.TEXT),
         key.line(),
+        false,
         false,
         value.kind() == Kind.MISSING ? NO_VALUE : "");
   }
 
   /**
    * Reads the output of {@code etcdctl get -w json} or of the JSON gateway, from its first field
-   * on.
+   * on. A later etcd may add fields anywhere.
    */
   private void responseOfEtcd(Token first, Token firstValue) throws IOException {
-    fieldOfEtcd(first, firstValue);
-    for (Token name = tokens.next(); name.kind() != Kind.CLOSE; name = tokens.next()) {
-      fieldOfEtcd(name, tokens.next());
+    boolean hasKeys = false;
+    // The output for no keys has only a header. Those of other commands have other lists.
+    boolean hasRevision = false;
+    boolean hasOtherList = false;
+    Token name = first;
+    Token value = firstValue;
+    while (name.kind() != Kind.CLOSE) {
+      if (name.text().equals("kvs") && value.kind() == Kind.LIST) {
+        hasKeys = true;
+        list(true);
+      } else if (name.text().equals("header") && value.kind() == Kind.MAPPING) {
+        for (Token part = tokens.next(); part.kind() != Kind.CLOSE; part = tokens.next()) {
+          hasRevision |= part.text().equals("revision");
+          skip(part);
+          skip(tokens.next());
+        }
+      } else {
+        hasOtherList |= value.kind() == Kind.LIST;
+        figureOfEtcd(name, value);
+        skip(value);
+      }
+      name = scalar(tokens.next());
+      value = name.kind() == Kind.CLOSE ? name : tokens.next();
+    }
+    if (!hasKeys && (!hasRevision || hasOtherList)) {
+      throw text.mistake(first.line(), "is not the output of `etcdctl get`. " + EXPORTS);
     }
   }
 
-  private void fieldOfEtcd(Token name, Token value) throws IOException {
-    if (name.text().equals("kvs") && value.kind() == Kind.LIST) {
-      list(true);
-    } else if (name.text().equals("header") && value.kind() == Kind.MAPPING) {
-      for (Token part = tokens.next(); part.kind() != Kind.CLOSE; part = tokens.next()) {
-        if (!part.text().matches("cluster_id|member_id|revision|raft_term")
-            || tokens.next().kind() != Kind.TEXT) {
-          throw text.mistake(part.line(), NESTED);
-        }
-      }
-    } else if (!name.text().matches("count|more") || value.kind() != Kind.TEXT) {
-      throw text.mistake(name.line(), "is not the output of `etcdctl get`. " + EXPORTS);
+  private void figureOfEtcd(Token name, Token value) {
+    if (!name.text().matches("count|more")) {
+      doubt(name.line(), unknown(name) + " is ignored.");
     } else if (value.text().equals("true")) {
-      throw text.mistake(name.line(), LIMITED);
+      doubt(name.line(), "etcd has more keys than this export: it was made with --limit.");
     }
+  }
+
+  /** Reads to the end of the value that a token begins. */
+  private void skip(Token start) throws IOException {
+    for (long depth = isNested(start) ? 1 : 0; depth > 0; ) {
+      Token next = tokens.next();
+      depth += isNested(next) ? 1 : next.kind() == Kind.CLOSE ? -1 : 0;
+    }
+  }
+
+  private static boolean isNested(Token token) {
+    return token.kind() == Kind.LIST || token.kind() == Kind.MAPPING;
+  }
+
+  private Token scalar(Token token) {
+    if (isNested(token)) {
+      throw text.mistake(token.line(), NESTED);
+    }
+    return token;
+  }
+
+  private static String unknown(Token name) {
+    return "unknown field \"" + OutputTable.beginning(Bytes.of(name.text())) + "\"";
   }
 
   private void list(boolean ofEtcd) throws IOException {
-    long line = 0;
-    boolean anyValue = false;
     for (Token item = tokens.next(); item.kind() != Kind.CLOSE; item = tokens.next()) {
-      line = item.line();
-      Map<String, Token> fields = fields(item);
-      anyValue |= fields.containsKey("value");
-      entries.accept(entry(line, fields, ofEtcd));
-    }
-    if (line > 0 && !anyValue) {
-      throw text.mistake(line, "no entry has the field value: export them without --keys-only");
+      entries.accept(entry(item.line(), fields(item, ofEtcd), ofEtcd));
     }
   }
 
-  private Map<String, Token> fields(Token item) throws IOException {
+  private Map<String, Token> fields(Token item, boolean ofEtcd) throws IOException {
     if (item.kind() != Kind.MAPPING) {
       throw text.mistake(item.line(), "an entry must have the fields key and value");
     }
     Map<String, Token> fields = new HashMap<>();
+    Token stranger = null;
     for (Token name = tokens.next(); name.kind() != Kind.CLOSE; name = tokens.next()) {
-      String typed = name.text().toLowerCase(Locale.ROOT);
+      String typed = scalar(name).text().toLowerCase(Locale.ROOT);
       String field = typed.replace(BASE64, "");
-      if (!FIELDS.contains(field) && !IGNORED.contains(typed) && !OF_CONSUL.contains(typed)) {
-        throw text.mistake(
-            name.line(),
-            "unknown field \"%s\": an entry has key or key_base64, and value or value_base64"
-                .formatted(OutputTable.beginning(Bytes.of(name.text()))));
-      }
       Token content = tokens.next();
-      if (content.kind() == Kind.LIST || content.kind() == Kind.MAPPING) {
-        throw text.mistake(content.line(), NESTED);
+      if (!FIELDS.contains(field)
+          && !IGNORED.contains(typed)
+          && (ofEtcd || !OF_CONSUL.contains(typed))) {
+        stranger = stranger == null ? name : stranger;
+        doubt(name.line(), unknown(name) + " is ignored.");
+        skip(content);
+        continue;
       }
-      if (typed.endsWith(BASE64) && content.kind() == Kind.TEXT) {
+      if (scalar(content).kind() == Kind.TEXT && typed.endsWith(BASE64)) {
         content = new Token(Kind.BASE64, content.text(), content.line());
       }
       if (fields.put(field, content) != null) {
         throw text.mistake(name.line(), "the entry has a second " + field);
       }
+    }
+    if (stranger != null && !(ofEtcd && fields.containsKey("mod_revision"))) {
+      throw text.mistake(
+          stranger.line(),
+          unknown(stranger) + ": an entry has key or key_base64, and value or value_base64");
     }
     return fields;
   }
@@ -237,6 +286,7 @@ final class KeyFileParser {
     // Our own output has a lease in each entry, and etcd's omits a zero.
     boolean likeEtcd = !textOf(fields, "lease").equals("0") && fields.containsKey("mod_revision");
     boolean exported = foreign || encoding == Base64Fields.VALUES || encoding == Base64Fields.ALL;
+    boolean omitted = value == null;
     // etcd omits an empty value, and Consul's API writes null.
     if (exported && (value == null || value.kind() == Kind.NULL)) {
       value = new Token(Kind.TEXT, "", line);
@@ -248,7 +298,8 @@ final class KeyFileParser {
               + (key == null ? "key" : "value")
               + (likeEtcd && !exported ? ". For a part of etcd's output, add --base64=all" : ""));
     }
-    Bytes name = key(key, ofEtcd);
+    Form encoded = ofEtcd && !fields.containsKey("mod_revision") ? Form.TRIMMED : Form.EXPORTED;
+    Bytes name = key(key, ofEtcd ? encoded : Form.TEXT);
     String remark = value.kind() == Kind.MISSING ? NO_VALUE : "";
     for (String lost : List.of("flags", "session")) {
       if (foreign && !textOf(fields, lost).matches("0?")) {
@@ -256,34 +307,40 @@ final class KeyFileParser {
       }
     }
     boolean leased = !textOf(fields, "lease").matches("0*|null");
-    return new KeyFile.Entry(name, value(value, foreign), line, leased, remark);
+    return new KeyFile.Entry(
+        name, value(value, foreign ? encoded : Form.TEXT), line, leased, omitted, remark);
   }
 
-  private Bytes key(Token field, boolean encodedByForm) {
+  private Bytes key(Token field, Form form) {
     return encoding == Base64Fields.AUTO
-        ? byForm(field, encodedByForm, "key")
+        ? byForm(field, form, "key")
         : bytes(field, encoding == Base64Fields.ALL);
   }
 
-  private Bytes value(Token field, boolean encodedByForm) {
+  private Bytes value(Token field, Form form) {
     return encoding == Base64Fields.AUTO
-        ? byForm(field, encodedByForm, "value")
+        ? byForm(field, form, "value")
         : bytes(field, encoding != Base64Fields.NONE);
   }
 
-  private Bytes byForm(Token field, boolean encoded, String name) {
+  private Bytes byForm(Token field, Form form, String name) {
     if (field.kind() == Kind.TEXT && !field.text().isEmpty()) {
-      if (!encoded) {
+      if (form == Form.TEXT) {
         long line = Base64Text.isEncoded(field.text()) ? field.line() : 0;
         allEncodedFrom.merge(name, line, Math::min);
-      } else if (Base64Text.isTyped(field.text())) {
+      } else if (!Base64Text.isValid(field.text())
+          || (form == Form.TRIMMED && Base64Text.isWord(field.text()))) {
         throw text.mistake(
             field.line(),
             "the %s looks like text, but this kind of export has Base64 there: name the encoded fields with --base64=all, values or none"
                 .formatted(name));
+      } else if (Base64Text.isWord(field.text())) {
+        doubt(
+            field.line(),
+            "the " + name + " looks like text, but is decoded as Base64; see --base64.");
       }
     }
-    return bytes(field, encoded);
+    return bytes(field, form != Form.TEXT);
   }
 
   private static String textOf(Map<String, Token> fields, String name) {

@@ -14,7 +14,9 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -127,15 +129,15 @@ final class KeyFileTest {
         "a: 1;b: 2;title: >;  x;z: Issue #42|f:5: # begins a comment",
         "L2E=: MQ==;L2I=: Mg==|f:1: the keys look like etcd",
         "a: 1;b: ! x|f:2: a value that begins with !",
-        "{\"kvs\":[],\"more\":true}|f:1: etcd has more keys",
-        "{\"kvs\":[{\"key\":\"L2E=\"}]}|f:1: no entry has the field value",
+        "{\"header\":{\"revision\":2},\"leases\":[]}|f:1: is not the output of",
+        "kvs:;- key: L2E=;  vaule: MQ==|f:3: unknown field \"vaule\"",
+        "kvs:;- {key: L2E=, mod_revision: 2, value: hello}|f:2: the value looks like text",
         "{\"header\":{},\"members\":[]}|f:1: is not the output of",
-        "header:;  color: red|f:2: keys and values are text",
+        "header:;  color: red|f:1: is not the output of",
         "[{\"key\":\"L2E=\",\"mod_revision\":2,\"value\":\"MQ==\"}]|f:1: the keys look like etcd",
         "{\"key\":\"L2E=\",\"create_revision\":2}|f:1: is a single entry",
         "\"Revision\" : 2;\"RaftTerm\" : 2|f:2: is the output of",
         "{\"action\":\"get\",\"node\":{}}|f:1: is from etcd",
-        "more: true;kvs: []|f:2: etcd has more keys",
         "count: 1;count: 2|f:2: the key count is in line 1 too",
         "count: 1;a: 1;count: 2|f:3: the key count is in line 1 too",
         "a=1|f:1: expected a list",
@@ -200,6 +202,31 @@ final class KeyFileTest {
     assertEquals(
         Map.of(Bytes.of("/app"), Bytes.of("true"), Bytes.of("/dev"), Bytes.EMPTY),
         read(text.replace('\'', '"').getBytes(UTF_8)));
+  }
+
+  @Test
+  void anOutputOfEtcdIsReadWhateverItsBytesAndItsFurtherFields() throws IOException {
+    Random random = new Random(5);
+    Map<Bytes, Bytes> entries = new TreeMap<>();
+    for (String word : List.of("AAAA", "true", "8080", "/a/b", "////", "Name")) {
+      Bytes bytes = Bytes.copyOf(Base64.getDecoder().decode(word));
+      entries.put(bytes, bytes);
+    }
+    for (int i = 0; i < 2000; i++) {
+      byte[] bytes = new byte[1 + random.nextInt(6)];
+      random.nextBytes(bytes);
+      entries.put(Bytes.copyOf(bytes), Bytes.copyOf(bytes));
+    }
+    String further = "'leader_id':8,'namespace':{'key':[1,{'value':null}]},'flags':[]";
+    String kvs =
+        entries.keySet().stream()
+            .map(key -> Base64.getEncoder().encodeToString(key.toByteArray()))
+            .map(key -> "{'key':'%s',%s,'mod_revision':2,'value':'%1$s'}".formatted(key, further))
+            .collect(Collectors.joining(","));
+    String output = "{'header':{'revision':2,%s},%1$s,'kvs':[%s],%1$s}".formatted(further, kvs);
+
+    assertEquals(entries, read(output.replace('\'', '"').getBytes(UTF_8)));
+    assertEquals(Map.of(), read("{\"header\":{\"revision\":2,\"a\":8},\"b\":1}".getBytes(UTF_8)));
   }
 
   @Test

@@ -4,6 +4,7 @@ import static io.metastore.core.StoreRig.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.testkit.storage.Seed;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
@@ -123,7 +124,7 @@ final class LeaseCheckCostTest {
 
   @Test
   void aPutIsRefusedExactlyIfItsLeaseHasAKeyOfOthers() {
-    long seed = Long.getLong("metastore.seed", System.nanoTime());
+    long seed = Seed.of("LeaseCheckCostTest");
     Random random = new Random(seed);
     Map<String, Long> leases = new TreeMap<>();
     for (int step = 0; step < 3000; step++) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.testkit.storage.Seed;
 import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
@@ -108,7 +109,7 @@ final class EmptySpansTest {
 
   @Test
   void aNarrowedRangeHasTheSameKeysInEveryView() {
-    long seed = Long.getLong("metastore.seed", System.nanoTime());
+    long seed = Seed.of("EmptySpansTest");
     int narrowed = 0;
     for (long run = seed; run < seed + 500; run++) {
       Model model = new Model(run);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.testkit.storage.Seed;
 import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
@@ -101,7 +102,7 @@ final class CountIndexTest {
   @ValueSource(strings = {"memory", "rocksdb"})
   @Tag("long")
   void everyCountIsRightWhileTheIndexFollows(String engine) {
-    long seed = Long.getLong("metastore.seed", System.nanoTime());
+    long seed = Seed.of("CountIndexTest");
     try (StoreUnderTest store = StoreUnderTest.open(engine, directory)) {
       RandomHistory history = new RandomHistory(store, new Random(seed), "seed " + seed);
       for (int round = 0; round < 600; round++) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.testkit.storage.Seed;
 import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
@@ -149,7 +150,7 @@ final class KeyIndexTest {
   @ValueSource(strings = {"memory", "rocksdb"})
   @Tag("long")
   void everyScanIsRightWhileTheIndexFollows(String engine) {
-    long seed = Long.getLong("metastore.seed", System.nanoTime());
+    long seed = Seed.of("KeyIndexTest");
     Random random = new Random(seed);
     try (StoreUnderTest store = StoreUnderTest.open(engine, directory)) {
       Optional<KeyIndexPass> pass = Optional.empty();

@@ -2,6 +2,7 @@ package io.metastore.core.mvcc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.metastore.testkit.storage.Seed;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.ScanDirection;
 import io.metastore.core.StoreUnderTest;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class RecentScanTest {
   private static final int KEYS = 200;
 
-  private final long seed = Long.getLong("metastore.seed", System.nanoTime());
+  private final long seed = Seed.of("RecentScanTest");
   private final Random random = new Random(seed);
 
   private String key() {

@@ -4,7 +4,6 @@ import static io.metastore.core.StoreRig.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.testkit.storage.Seed;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
@@ -16,6 +15,7 @@ import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.Permission;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.testkit.storage.Seed;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.testkit.storage.Seed;
 import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
@@ -13,6 +12,7 @@ import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageOptions;
 import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
+import io.metastore.testkit.storage.Seed;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.testkit.storage.Seed;
 import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
@@ -29,6 +28,7 @@ import io.metastore.core.mvcc.OperationCounts;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.RecordPart;
 import io.metastore.core.task.TaskScope;
+import io.metastore.testkit.storage.Seed;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package io.metastore.core.mvcc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.metastore.testkit.storage.Seed;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.ScanDirection;
 import io.metastore.core.StoreUnderTest;
 import io.metastore.core.Texts;
 import io.metastore.core.message.Proposal;
+import io.metastore.testkit.storage.Seed;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -490,6 +490,26 @@
           </executions>
         </plugin>
         <plugin>
+          <!-- ModiTect replaces the jar by a temporary file, which only its owner may read. -->
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.2.0</version>
+          <executions>
+            <execution>
+              <phase>${relocation.phase}</phase>
+              <goals>
+                <goal>run</goal>
+              </goals>
+              <configuration>
+                <target>
+                  <setpermissions mode="644" nonPosixMode="pass">
+                    <file file="${project.build.directory}/${project.build.finalName}.jar"/>
+                  </setpermissions>
+                </target>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.7.0</version>
           <configuration>

@@ -10,6 +10,7 @@ import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.objectweb.asm.ClassReader;
 
 /** The contents of the relocated jars, and of the BOM. */
@@ -69,6 +71,13 @@ final class RelocatedJarsIT {
       }
     }
     return new Jar(name, ModuleFinder.of(jar).findAll().iterator().next().descriptor(), files);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"client", "embedded", "backup-s3"})
+  void everyUserMayReadTheJar(String name) throws IOException {
+    Path jar = Path.of(BuiltJars.of("libraries/" + name));
+    assertEquals("rw-r--r--", PosixFilePermissions.toString(Files.getPosixFilePermissions(jar)));
   }
 
   @ParameterizedTest

@@ -115,7 +115,8 @@ final class LeaseFacade {
   CompletableFuture<LeaseRevokeResponse> revoke(LeaseRevokeRequest request, Duration timeout) {
     return writes.propose(
         () -> {},
-        Proposal.newBuilder().setLeaseRevoke(request),
+        // Without the unknown fields, which could fill the log.
+        Proposal.newBuilder().setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(request.getID())),
         timeout,
         LeaseRevokeResponse.Builder.class,
         response -> response.setHeader(writes.complete(response.getHeader())).build());

@@ -105,7 +105,7 @@ record ReadPath(
   /** Runs a transaction that only reads, in the same way. */
   CompletableFuture<TxnResponse> txn(TxnRequest request, RangeCollector ranges) {
     List<RangeRequest> gets = Txns.reads(request);
-    if (gets.size() <= TXN_GETS_MAX && gets.stream().allMatch(RangeReader::isSingleKey)) {
+    if (areFewGets(gets)) {
       // Clients check in this way whether they still hold a lock.
       return runGet(
           view -> gets.stream().allMatch(get -> isCached(view, get)),
@@ -120,6 +120,17 @@ record ReadPath(
                         ScanThreads.isSmall(
                             branch.stream().map(RequestOp::getRequestRange).toList(), ranges));
     return runScan(small, probe -> probe.fits(gets), read);
+  }
+
+  private static boolean areFewGets(List<RangeRequest> ranges) {
+    return ranges.size() <= TXN_GETS_MAX && ranges.stream().allMatch(RangeReader::isSingleKey);
+  }
+
+  /** Runs a read of some ranges and of a few further records, like a get if it is that short. */
+  <R> CompletableFuture<R> runReads(List<RangeRequest> ranges, Supplier<R> read) {
+    return areFewGets(ranges)
+        ? runGet(view -> false, read)
+        : runScan(probe -> probe.fits(ranges), read);
   }
 
   /** Returns a collector that refuses a reply above the limit. */

@@ -110,17 +110,17 @@ public final class ReplicatedStore implements MetadataStore {
       ScanThreads scans,
       Caller caller) {
     this.parts = parts;
+    this.reads =
+        new ReadPath(
+            parts.views(), parts.consensus(), scans, caller, parts.settings().replyBytesMax());
     this.writes =
         new WritePath(
             parts.consensus(),
             parts.maintenance().quota(),
             parts.maintenance().memory(),
             parts.settings(),
-            caller,
+            reads,
             null);
-    this.reads =
-        new ReadPath(
-            parts.views(), parts.consensus(), scans, caller, parts.settings().replyBytesMax());
     this.replies = replies;
     this.lagging = lagging;
     this.leases =

@@ -44,7 +44,7 @@ record WritePath(
     Quota quota,
     MemoryGuard memory,
     ReplicatedStore.Settings settings,
-    Caller caller,
+    ReadPath reads,
     @Nullable RangeCollector collector) {
   /**
    * Largest number of attempts for a command if users or roles change while it is on its way to the
@@ -55,21 +55,26 @@ record WritePath(
   /** Returns the path for one command, whose records the apply thread passes to a collector. */
   WritePath collectingWith(ReplyCollector ranges) {
     ranges.chargeCollection();
-    return new WritePath(consensus, quota, memory, settings, caller, ranges);
+    return new WritePath(consensus, quota, memory, settings, reads, ranges);
+  }
+
+  private Caller caller() {
+    return reads.caller();
   }
 
   /** Returns true if {@link #propose} would refuse a command with this check at once. */
   boolean isRefused(Runnable check) {
     try {
       check.run();
-      return caller.views().isDistrusted();
+      return caller().views().isDistrusted();
     } catch (MetastoreException e) {
       return true;
     }
   }
 
   /**
-   * Checks a command and proposes it, unless this member has no space for it. In etcd, {@code
+   * Checks a command and proposes it, unless this member has no space for it, or {@linkplain Precheck
+   * apply would refuse it}. In etcd, {@code
    * server/etcdserver/api/v3rpc/quota.go} wraps {@code key.go} and {@code lease.go} in the same
    * way.
    *
@@ -82,31 +87,35 @@ record WritePath(
       Duration timeout,
       Class<B> responseType,
       Function<B, R> complete) {
-    if (caller.views().isDistrusted()) {
+    if (caller().views().isDistrusted()) {
       return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.CORRUPT));
     }
-    Proposal proposal = ProposalPacking.sanitize(caller.sign(builder).build());
+    Proposal proposal = ProposalPacking.sanitize(caller().sign(builder).build());
     long cost = LogCommand.cost(proposal);
     // The order of etcd: space first, then the checks of the request, then its size.
     if (!quota.admits(cost)) {
       return refuseForSpace(timeout);
     }
     if (cost > 0 && isDiskAlarmRaised()) {
-      // The apply thread would refuse it too, but only after it has taken space in the log.
+      // Without the read barrier, which a member with a full disk may never pass.
       return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NO_SPACE));
     }
+    CompletableFuture<Reply> outcome;
     try {
       check.run();
       Requests.checkKeyLengths(proposal, settings.keyBytesMax());
-      memory.check(proposal, cost);
       if (proposal.getSerializedSize() > settings.requestBytesMax()) {
         throw MetastoreException.of(ErrorCode.REQUEST_TOO_LARGE);
       }
-      proposal = packed(proposal);
+      Precheck precheck = new Precheck(reads, proposal);
+      outcome =
+          precheck.isInDoubt(cost)
+              ? precheck.run(timeout).thenCompose(passed -> admit(signed(proposal), cost, timeout))
+              : admit(proposal, cost, timeout);
     } catch (MetastoreException e) {
       return CompletableFuture.failedFuture(e);
     }
-    return propose(proposal, timeout, 1)
+    return outcome
         .thenApply(
             reply ->
                 switch (reply) {
@@ -156,10 +165,20 @@ record WritePath(
         : MetastoreException.of(code, refused.message());
   }
 
+  /** Comes after the precheck, so that a refused command counts against no limit of the memory. */
+  private CompletableFuture<Reply> admit(Proposal proposal, long cost, Duration timeout) {
+    memory.check(proposal, cost);
+    return propose(packed(proposal), timeout, 1);
+  }
+
+  private Proposal signed(Proposal proposal) {
+    return caller().sign(proposal.toBuilder()).build();
+  }
+
   /** Runs on the caller's thread, so that values are packed in parallel, and by no stage. */
   private Proposal packed(Proposal proposal) {
     return PackedValue.isLarge(proposal.getSerializedSize())
-            && caller.views().hasReached(ClusterVersion.V8)
+            && caller().views().hasReached(ClusterVersion.V8)
         ? ProposalPacking.pack(proposal)
         : proposal;
   }
@@ -170,20 +189,20 @@ record WritePath(
         ? reply.thenCompose(
             first ->
                 isStale(first)
-                    ? propose(caller.sign(proposal.toBuilder()).build(), timeout, attempt + 1)
+                    ? propose(signed(proposal), timeout, attempt + 1)
                     : CompletableFuture.completedFuture(first))
         : reply;
   }
 
   private CompletableFuture<Reply> append(Proposal proposal, Duration timeout) {
     if (collector == null) {
-      return consensus.log().propose(proposal, timeout, caller.ticket());
+      return consensus.log().propose(proposal, timeout, caller().ticket());
     }
-    ExpectedReplies expected = caller.views().expectedReplies();
+    ExpectedReplies expected = caller().views().expectedReplies();
     expected.add(proposal, collector);
     return consensus
         .log()
-        .propose(proposal, timeout, caller.ticket())
+        .propose(proposal, timeout, caller().ticket())
         .whenComplete((reply, failure) -> expected.remove(proposal));
   }
 
@@ -196,7 +215,7 @@ record WritePath(
   }
 
   private boolean isBoundToRevision(Proposal proposal) {
-    return proposal.getAuthRevision() != 0 && caller.identity().revision() == 0;
+    return proposal.getAuthRevision() != 0 && caller().identity().revision() == 0;
   }
 
   /**
@@ -227,16 +246,16 @@ record WritePath(
   }
 
   private boolean isDiskAlarmRaised() {
-    if (!Alarms.isRaised(caller.views().state().alarms(), AlarmType.NOSPACE)) {
+    if (!Alarms.isRaised(caller().views().state().alarms(), AlarmType.NOSPACE)) {
       return false;
     }
-    try (PublishedView view = caller.views().acquire()) {
+    try (PublishedView view = caller().views().acquire()) {
       return Alarms.list(view.view(), AlarmType.NOSPACE).stream().anyMatch(DiskAlarm::matches);
     }
   }
 
   private boolean isAlarmRaised(long member) {
-    try (PublishedView view = caller.views().acquire()) {
+    try (PublishedView view = caller().views().acquire()) {
       return Alarms.list(view.view(), AlarmType.NOSPACE).stream()
           .anyMatch(alarm -> alarm.getMemberID() == member);
     }

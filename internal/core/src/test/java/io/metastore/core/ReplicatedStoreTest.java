@@ -172,7 +172,7 @@ final class ReplicatedStoreTest {
   }
 
   @Test
-  @DisplayName("82: a put that the alarm of a disk refuses takes no space in the log")
+  @DisplayName("82: a put that an alarm refuses takes no space in the log")
   void aFullDiskKeepsPutsFromTheLog() throws Exception {
     AlarmRequest.Builder raise =
         AlarmRequest.newBuilder()
@@ -180,11 +180,14 @@ final class ReplicatedStoreTest {
             .setAlarm(AlarmType.NOSPACE);
     rig.put("a");
     store.alarm(raise.setMemberID(7).build(), TIMEOUT).get();
-    assertEquals(ErrorCode.NO_SPACE, refusedPut(StoreRig.put("a", "b")));
-    assertEquals(3, rig.published.state().appliedIndex());
+    var put = store.put(StoreRig.put("a", "b").build(), TIMEOUT);
+    consensus.barriers.remove().complete(null);
+    rig.scan();
+    assertEquals(ErrorCode.NO_SPACE, refusal(put));
+    assertEquals(2, rig.published.state().appliedIndex());
     store.alarm(raise.setMemberID(DiskAlarm.of(7).getMemberID()).build(), TIMEOUT).get();
     assertEquals(ErrorCode.NO_SPACE, refusedPut(StoreRig.put("a", "b")));
-    assertEquals(4, rig.published.state().appliedIndex());
+    assertEquals(3, rig.published.state().appliedIndex());
     DeleteRangeRequest delete =
         DeleteRangeRequest.newBuilder().setKey(StoreRig.put("a", "").getKey()).build();
     assertEquals(1, store.deleteRange(delete, TIMEOUT).get().getDeleted());

@@ -1,5 +1,8 @@
 package io.metastore.core.apply;
 
+import io.metastore.core.auth.AuthState;
+import io.metastore.core.mvcc.ReadState;
+import io.metastore.core.mvcc.KeyQuotas;
 import com.google.protobuf.Message;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
@@ -179,6 +182,28 @@ public final class LogCommand {
     return of(proposal).cost.applyAsLong(proposal);
   }
 
+  /** Throws a {@link MetastoreException} if an alarm, a mirror or a seal forbids a command. */
+  public static void checkRestrictions(int alarms, Proposal proposal) {
+    if (alarms != 0) {
+      Admission.check(alarms, of(proposal).kind, cost(proposal));
+    }
+  }
+
+  /**
+   * Throws what the effect of a put, a transaction or a change of users would throw on a state.
+   * Changes nothing, and runs on any thread.
+   */
+  public static void checkContents(
+      Proposal proposal, ReadState state, KeyQuotas quotas, AuthState auth) {
+    if (proposal.hasPut()) {
+      Txns.check(state, quotas, proposal.getPut());
+    } else if (proposal.hasTxn()) {
+      Txns.check(state, quotas, proposal.getTxn());
+    } else if (proposal.hasAuth()) {
+      var _ = AuthCommands.apply(AuthLedger.forTrial(auth), proposal.getAuth(), 0, 0);
+    }
+  }
+
   /**
    * Checks the restrictions and the caller's permissions at a proposal's place in the log, and
    * executes its command: the whole effect, in one revision, or nothing.
@@ -201,12 +226,9 @@ public final class LogCommand {
     try {
       RangeCollector ranges =
           collector == null ? RangeCollector.into(writer.replyRoom()) : collector;
-      LogCommand command = of(proposal);
-      if (writer.alarms() != 0) {
-        Admission.check(writer.alarms(), command.kind, cost(proposal));
-      }
+      checkRestrictions(writer.alarms(), proposal);
       ledger.check(proposal);
-      Message.Builder response = command.effect.apply(proposal, writer, ledger, index, ranges);
+      Message.Builder response = of(proposal).effect.apply(proposal, writer, ledger, index, ranges);
       boolean fits = !writer.replyRoom().isExceeded();
       writer.endCommand();
       return fits ? new Reply.Done(response) : new Reply.Refused(ErrorCode.REPLY_TOO_LARGE);
@@ -238,12 +260,7 @@ public final class LogCommand {
   }
 
   private static Message.Builder put(MvccWriter writer, PutRequest request, RangeCollector ranges) {
-    KeyCommands.refusal(writer, request)
-        .ifPresent(
-            code -> {
-              throw MetastoreException.of(code);
-            });
-    writer.quotas().check(writer, request);
+    Txns.check(writer, writer.quotas(), request);
     return Txns.put(writer, request, ranges);
   }
 

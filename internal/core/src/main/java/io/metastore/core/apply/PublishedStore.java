@@ -1,5 +1,7 @@
 package io.metastore.core.apply;
 
+import io.metastore.core.prefixquota.QuotaLedger;
+import io.metastore.core.mvcc.KeyQuotas;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageEngine;
@@ -30,6 +32,7 @@ public final class PublishedStore implements PublishedViews, AutoCloseable {
   // Written before the view that belongs to it. A reader that acquires a view first therefore sees
   // an auth state that is at least as new.
   private volatile AuthState auth;
+  private volatile KeyQuotas quotas = KeyQuotas.NONE;
   private volatile boolean distrusted;
   // A version that the cluster is known to have reached. Any thread writes it, to spare a read.
   private volatile ClusterVersion reached = ClusterVersion.OLDEST;
@@ -94,6 +97,18 @@ public final class PublishedStore implements PublishedViews, AutoCloseable {
   @Override
   public AuthState auth() {
     return auth;
+  }
+
+  @Override
+  public KeyQuotas quotas() {
+    return quotas;
+  }
+
+  /** Reads the quotas of the newest view for the apply thread, and shows them to the others. */
+  QuotaLedger readQuotas() {
+    QuotaLedger ledger = new QuotaLedger(published.view());
+    quotas = ledger;
+    return ledger;
   }
 
   @Override

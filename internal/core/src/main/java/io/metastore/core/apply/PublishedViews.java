@@ -1,5 +1,6 @@
 package io.metastore.core.apply;
 
+import io.metastore.core.mvcc.KeyQuotas;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.auth.AuthState;
 import io.metastore.core.member.StoredVersion;
@@ -40,6 +41,11 @@ public interface PublishedViews {
    * they are at least as new as that view.
    */
   AuthState auth();
+
+  /** Returns the quotas of the apply thread. Their use may be ahead of the newest view. */
+  default KeyQuotas quotas() {
+    return KeyQuotas.NONE;
+  }
 
   /**
    * Returns true if this member's store is known to differ from that of the majority, so that no

@@ -1,5 +1,6 @@
 package io.metastore.core.apply;
 
+import io.metastore.core.mvcc.KeyQuotas;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
@@ -79,7 +80,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
     this.replyRoom = new ReplyRoom(memory.bytes(MemoryShare.REPLY));
     this.applied = AppliedEntries.read(store.newest().view());
     this.origins = OriginWriter.after(store.newest());
-    this.quotas = new QuotaLedger(store.newest().view());
+    this.quotas = store.readQuotas();
     this.awaitsJump = RevisionJump.isAwaited(store.newest().view());
     this.digests = new ChangeDigests(store.state().appliedIndex());
   }
@@ -151,6 +152,11 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
   }
 
   @Override
+  public KeyQuotas quotas() {
+    return store.quotas();
+  }
+
+  @Override
   public ExpectedReplies expectedReplies() {
     return store.expectedReplies();
   }
@@ -188,7 +194,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
       foreignKeys.clear();
       applied = AppliedEntries.read(store.newest().view());
       origins = OriginWriter.after(store.newest());
-      quotas = new QuotaLedger(store.newest().view());
+      quotas = store.readQuotas();
       awaitsJump = RevisionJump.isAwaited(store.newest().view());
       digests.restart(store.state().appliedIndex());
     }
@@ -274,7 +280,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
     foreignKeys.clear();
     applied = AppliedEntries.read(newest.view());
     origins = OriginWriter.after(newest);
-    quotas = new QuotaLedger(newest.view());
+    quotas = store.readQuotas();
     awaitsJump = RevisionJump.isAwaited(newest.view());
 
     for (PublicationListener listener : listeners.publications()) {

@@ -1,5 +1,6 @@
 package io.metastore.core.auth;
 
+import org.jspecify.annotations.Nullable;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.core.message.AuthSwitch;
@@ -16,7 +17,8 @@ import java.util.List;
  * the apply thread.
  */
 public final class AuthLedger {
-  private final OverlayView view;
+  // Null in a trial.
+  private final @Nullable OverlayView view;
   private final List<TokenChange> tokenChanges = new ArrayList<>(0);
   private final ForeignKeys foreignKeys;
   private AuthState state;
@@ -28,10 +30,19 @@ public final class AuthLedger {
    * @param writer receives the changes
    */
   public AuthLedger(AuthState state, MvccWriter writer, ForeignKeys foreignKeys) {
+    this(state, foreignKeys, writer.view());
+    foreignKeys.follow(writer.leases(), writer.view());
+  }
+
+  private AuthLedger(AuthState state, ForeignKeys foreignKeys, @Nullable OverlayView view) {
     this.state = state;
-    this.view = writer.view();
+    this.view = view;
     this.foreignKeys = foreignKeys;
-    foreignKeys.follow(writer.leases(), view);
+  }
+
+  /** Returns a ledger that stores nothing, on which any thread can try a command. */
+  public static AuthLedger forTrial(AuthState state) {
+    return new AuthLedger(state, new ForeignKeys(), null);
   }
 
   /** Returns the state after the last command. */
@@ -58,23 +69,23 @@ public final class AuthLedger {
 
   void put(User user) {
     String name = user.getName().toStringUtf8();
-    view.put(Keyspace.AUTH, AuthTable.key(AuthTable.USER, name), user.toByteArray());
+    store(AuthTable.key(AuthTable.USER, name), user.toByteArray());
     state = state.withUser(user);
   }
 
   void deleteUser(String name) {
-    view.delete(Keyspace.AUTH, AuthTable.key(AuthTable.USER, name));
+    remove(AuthTable.key(AuthTable.USER, name));
     state = state.withoutUser(name);
   }
 
   void put(Role role) {
     String name = role.getName().toStringUtf8();
-    view.put(Keyspace.AUTH, AuthTable.key(AuthTable.ROLE, name), role.toByteArray());
+    store(AuthTable.key(AuthTable.ROLE, name), role.toByteArray());
     state = state.withRole(role);
   }
 
   void deleteRole(String name) {
-    view.delete(Keyspace.AUTH, AuthTable.key(AuthTable.ROLE, name));
+    remove(AuthTable.key(AuthTable.ROLE, name));
     state = state.withoutRole(name);
   }
 
@@ -107,9 +118,20 @@ public final class AuthLedger {
   private void save(boolean enabled, long revision) {
     state = state.switched(enabled, revision);
     foreignKeys.clear(); // its answers would keep the former permissions in memory
-    view.put(
-        Keyspace.AUTH,
+    store(
         AuthTable.SWITCH_KEY,
         AuthSwitch.newBuilder().setEnabled(enabled).setRevision(revision).build().toByteArray());
+  }
+
+  private void store(byte[] key, byte[] record) {
+    if (view != null) {
+      view.put(Keyspace.AUTH, key, record);
+    }
+  }
+
+  private void remove(byte[] key) {
+    if (view != null) {
+      view.delete(Keyspace.AUTH, key);
+    }
   }
 }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * isOpPermitted).
  *
  * <p>Immutable. Everything is permitted while authentication is off, and to callers inside this
- * process.
+ * process. A check without a view leaves out the keys of leases.
  */
 public final class Permissions {
   private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[] {0});
@@ -183,7 +183,7 @@ public final class Permissions {
    * Checks a put. Attaching the key to a lease needs write permission for all keys of that lease,
    * because its owner may delete them by revoking it.
    */
-  public void check(PutRequest request, StorageView view) {
+  public void check(PutRequest request, @Nullable StorageView view) {
     requireWrite(request.getKey(), ByteString.EMPTY);
     if (request.getLease() != 0) {
       checkLeaseWrite(request.getLease(), view);
@@ -202,11 +202,11 @@ public final class Permissions {
   }
 
   /** Checks a transaction: its conditions, and the operations of both branches. */
-  public void check(TxnRequest request, StorageView view) {
+  public void check(TxnRequest request, @Nullable StorageView view) {
     check(request, view, new TreeSet<>());
   }
 
-  private void check(TxnRequest request, StorageView view, Set<Long> checkedLeases) {
+  private void check(TxnRequest request, @Nullable StorageView view, Set<Long> checkedLeases) {
     for (Compare compare : request.getCompareList()) {
       requireRead(compare.getKey(), compare.getRangeEnd());
     }
@@ -214,7 +214,7 @@ public final class Permissions {
     check(request.getFailureList(), view, checkedLeases);
   }
 
-  private void check(List<RequestOp> operations, StorageView view, Set<Long> checkedLeases) {
+  private void check(List<RequestOp> operations, @Nullable StorageView view, Set<Long> checkedLeases) {
     for (RequestOp op : operations) {
       switch (op.getRequestCase()) {
         case REQUEST_RANGE -> check(op.getRequestRange());
@@ -231,9 +231,9 @@ public final class Permissions {
   }
 
   /** Checks a request that ends or renews a lease: all keys of the lease must be writable. */
-  public void checkLeaseWrite(long id, StorageView view) {
+  public void checkLeaseWrite(long id, @Nullable StorageView view) {
     Rights rights = checkedRights();
-    if (rights != null) {
+    if (rights != null && view != null) {
       checkKeys(rights.writable(), id, view);
     }
   }

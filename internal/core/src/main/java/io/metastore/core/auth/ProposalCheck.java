@@ -1,5 +1,6 @@
 package io.metastore.core.auth;
 
+import org.jspecify.annotations.Nullable;
 import io.metastore.api.ClusterOperation;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.message.AlarmRequest.AlarmAction;
@@ -7,15 +8,21 @@ import io.metastore.core.message.AuthCommand;
 import io.metastore.core.message.Proposal;
 
 /** Mapping from each command to the permission that it needs. */
-final class ProposalCheck {
+public final class ProposalCheck {
   private ProposalCheck() {}
+
+  /** Checks a command without the keys of its leases, which only the store has. */
+  public static void checkWithoutLeases(Permissions permissions, Proposal proposal) {
+    check(permissions, proposal, null);
+  }
 
   /**
    * Checks that the caller may run a command.
    *
+   * @param view has the keys of the leases; null to leave them out
    * @throws io.metastore.api.error.MetastoreException if a permission is missing
    */
-  static void check(Permissions permissions, Proposal proposal, StorageView view) {
+  public static void check(Permissions permissions, Proposal proposal, @Nullable StorageView view) {
     switch (proposal.getRequestCase()) {
       case PUT -> permissions.check(proposal.getPut(), view);
       case DELETE_RANGE -> permissions.check(proposal.getDeleteRange());

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The quotas by prefix, as the commands of a drain see them. The defaults are those of a writer
- * without quotas. Belongs to the apply thread.
+ * without quotas. Only the apply thread changes them. Any thread may run the checks, and then sees
+ * a use that may be in the middle of a drain.
  */
 public interface KeyQuotas {
   /** For a writer outside a state machine. */
@@ -25,6 +26,11 @@ public interface KeyQuotas {
 
   /** Does the same for all operations that a transaction will run, in a flat list. */
   default void check(ReadState state, List<RequestOp> operations) {}
+
+  /** Returns false if the puts among some operations surely fit, given a bound for their bytes. */
+  default boolean mayRefuse(List<RequestOp> operations, long bytes) {
+    return false;
+  }
 
   /**
    * Counts a new version of a key.

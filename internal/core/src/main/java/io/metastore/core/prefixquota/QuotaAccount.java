@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** One quota with its running use. Belongs to one thread. */
+/** One quota with its running use. One thread changes it, and any thread may read it. */
 final class QuotaAccount {
   /** Size of what {@link #writeUse} writes. */
   static final int USE_BYTES = 3 * Long.BYTES;
@@ -24,9 +24,9 @@ final class QuotaAccount {
   private final long keysMax;
 
   // Before the first count, the first two are negative if older keys were deleted.
-  private long keys;
-  private long liveBytes;
-  private long historyBytes;
+  private volatile long keys;
+  private volatile long liveBytes;
+  private volatile long historyBytes;
   // True if the use is newer than the stored one.
   private boolean changed;
 
@@ -81,6 +81,7 @@ final class QuotaAccount {
   }
 
   /** Adds to the use. Returns true for the first change since {@link #writeUse}. */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // Only one thread writes.
   boolean add(int moreKeys, long moreLiveBytes, long moreHistoryBytes) {
     keys += moreKeys;
     liveBytes += moreLiveBytes;

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All quotas of a store, in the order of their prefixes. Belongs to one thread.
+ * All quotas of a store, in the order of their prefixes. Any thread may search them.
  *
  * <p>Everything that sorts between a key and one of its prefixes has that prefix too. So the quotas
  * of a key are among the last quota before the key and the outer quotas of that one:
@@ -21,10 +21,6 @@ final class QuotaAccounts {
   private final List<QuotaAccount> accounts = new ArrayList<>();
   private final byte[][] prefixes;
   private final long lastSerial;
-
-  // The last search, because a put is checked and then counted.
-  private byte[] lastKey = {};
-  private @Nullable QuotaAccount lastFound;
 
   QuotaAccounts(QuotaRecords records) {
     lastSerial = records.getLastSerial();
@@ -51,13 +47,9 @@ final class QuotaAccounts {
 
   /** Returns the quota of a key with the longest prefix. Its outer quotas are the key's others. */
   @Nullable QuotaAccount innermost(byte[] key) {
-    if (!Arrays.equals(key, lastKey)) {
-      int found = position(key);
-      int before = found >= 0 ? found : -found - 2;
-      lastFound = before < 0 ? null : covering(accounts.get(before), key);
-      lastKey = key;
-    }
-    return lastFound;
+    int found = position(key);
+    int before = found >= 0 ? found : -found - 2;
+    return before < 0 ? null : covering(accounts.get(before), key);
   }
 
   /** Returns the position of a prefix, in the way of {@link Arrays#binarySearch}. */

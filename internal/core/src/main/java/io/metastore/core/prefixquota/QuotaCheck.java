@@ -72,6 +72,18 @@ final class QuotaCheck {
         });
   }
 
+  static boolean mayRefuse(QuotaAccounts accounts, List<RequestOp> operations, long bytes) {
+    for (RequestOp op : operations) {
+      byte[] key = op.getRequestPut().getKey().toByteArray();
+      for (QuotaAccount quota = accounts.innermost(key); quota != null; quota = quota.outer()) {
+        if (bytes > quota.freeBytes() || operations.size() > quota.freeKeys()) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   private static long bytes(ReadState state, byte[] key, PutRequest put) {
     int valueLength =
         put.getIgnoreValue()

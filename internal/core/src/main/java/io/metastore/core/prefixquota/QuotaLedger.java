@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The quotas of a state machine, which live from drain to drain. After a drain that failed, they
- * must be read again. Belongs to the apply thread.
+ * must be read again. Only the apply thread changes them.
  */
 public final class QuotaLedger implements KeyQuotas {
   /** Number of updates after which the whole table is written again. */
@@ -24,7 +24,7 @@ public final class QuotaLedger implements KeyQuotas {
 
   // The accounts whose use the running drain has changed.
   private final List<QuotaAccount> changed = new ArrayList<>();
-  private QuotaAccounts accounts;
+  private volatile QuotaAccounts accounts;
   // True if the running drain has changed more than the use.
   private boolean replaced;
   // Number of the updates in the store.
@@ -51,6 +51,11 @@ public final class QuotaLedger implements KeyQuotas {
   @Override
   public void check(ReadState state, List<RequestOp> operations) {
     QuotaCheck.check(accounts, state, operations);
+  }
+
+  @Override
+  public boolean mayRefuse(List<RequestOp> operations, long bytes) {
+    return !isEmpty() && QuotaCheck.mayRefuse(accounts, operations, bytes);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.metastore.core.txn;
 
+import io.metastore.core.mvcc.KeyQuotas;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.Compare;
@@ -44,16 +45,37 @@ public final class Txns {
 
   /** Returns what a read-only transaction may read: the keys of its conditions, and its ranges. */
   public static List<RangeRequest> reads(TxnRequest request) {
-    Stream<RangeRequest> compared =
-        request.getCompareList().stream()
-            .map(
-                compare ->
-                    RangeRequest.newBuilder()
-                        .setKey(compare.getKey())
-                        .setRangeEnd(compare.getRangeEnd())
-                        .setKeysOnly(compare.getTarget() != Compare.CompareTarget.VALUE)
-                        .build());
-    return Stream.concat(compared, operations(request).map(RequestOp::getRequestRange)).toList();
+    return Stream.concat(compared(request), operations(request).map(RequestOp::getRequestRange))
+        .toList();
+  }
+
+  private static Stream<RangeRequest> compared(TxnRequest request) {
+    return request.getCompareList().stream()
+        .map(
+            compare ->
+                RangeRequest.newBuilder()
+                    .setKey(compare.getKey())
+                    .setRangeEnd(compare.getRangeEnd())
+                    .setKeysOnly(compare.getTarget() != Compare.CompareTarget.VALUE)
+                    .build());
+  }
+
+  /** Returns what the conditions of a transaction, and of all nested ones, may read. */
+  public static List<RangeRequest> allCompared(TxnRequest request) {
+    return withNested(request).flatMap(Txns::compared).toList();
+  }
+
+  /** Returns the operations in both branches of a transaction, and of all nested ones. */
+  public static List<RequestOp> allOperations(TxnRequest request) {
+    return withNested(request).flatMap(Txns::operations).toList();
+  }
+
+  private static Stream<TxnRequest> withNested(TxnRequest request) {
+    return Stream.concat(
+        Stream.of(request),
+        operations(request)
+            .filter(RequestOp::hasRequestTxn)
+            .flatMap(op -> withNested(op.getRequestTxn())));
   }
 
   private static Stream<RequestOp> operations(TxnRequest request) {
@@ -67,11 +89,7 @@ public final class Txns {
    */
   public static TxnResponse.Builder apply(
       MvccWriter writer, TxnRequest request, RangeCollector ranges) {
-    TxnPath path = TxnPath.decide(writer, request);
-    check(writer, path, new ArrayList<>());
-    if (!writer.quotas().isEmpty()) {
-      writer.quotas().check(writer, path.flattened());
-    }
+    TxnPath path = checkedPath(writer, writer.quotas(), request);
     TxnResponse.Builder response = run(path, (op, to) -> write(writer, op, to, ranges));
     return response.setHeader(header(writer.revisionToRead()));
   }
@@ -83,8 +101,7 @@ public final class Txns {
    */
   public static TxnResponse.Builder read(
       ReadState state, TxnRequest request, RangeCollector ranges) {
-    TxnPath path = TxnPath.decide(state, request);
-    check(state, path, new ArrayList<>());
+    TxnPath path = checkedPath(state, KeyQuotas.NONE, request);
     TxnResponse.Builder response =
         run(path, (op, to) -> to.setResponseRange(ranges.range(state, op.getRequestRange())));
     return response.setHeader(header(state.revisionToRead()));
@@ -119,6 +136,33 @@ public final class Txns {
         .setKey(request.getKey())
         .setRangeEnd(request.getRangeEnd())
         .build();
+  }
+
+  /** Returns false if only a quota can make {@code check} refuse an operation, on any state. */
+  public static boolean mayBeRefused(RequestOp op) {
+    return op.getRequestPut().getLease() != 0
+        || KeyCommands.needsKey(op.getRequestPut())
+        || op.getRequestRange().getRevision() != 0;
+  }
+
+  /** Throws a {@link MetastoreException} if a put is impossible on a state. */
+  public static void check(ReadState state, KeyQuotas quotas, PutRequest request) {
+    checkPut(state, request, List.of());
+    quotas.check(state, request);
+  }
+
+  /** Does the same for a transaction. */
+  public static void check(ReadState state, KeyQuotas quotas, TxnRequest request) {
+    var _ = checkedPath(state, quotas, request);
+  }
+
+  private static TxnPath checkedPath(ReadState state, KeyQuotas quotas, TxnRequest request) {
+    TxnPath path = TxnPath.decide(state, request);
+    check(state, path, new ArrayList<>());
+    if (!quotas.isEmpty()) {
+      quotas.check(state, path.flattened());
+    }
+    return path;
   }
 
   /**

@@ -58,7 +58,13 @@ final class CoreSubject implements Subject {
   public List<Answer> write(List<Command> drain) {
     List<CompletableFuture<Answer>> futures = new ArrayList<>();
     for (Command command : drain) {
-      futures.add(start(command));
+      CompletableFuture<Answer> answer = start(command);
+      if (answer.isCompletedExceptionally()) {
+        // It has overtaken the commands in flight, but the model answers it after them.
+        member.log().drain();
+        answer = start(command);
+      }
+      futures.add(answer);
       if (futures.size() == 1 && ++drains % DRAINS_PER_RAISE == 0) {
         var _ = member.log().propose(Texts.finalizeUpgrade(), TIMEOUT);
       }

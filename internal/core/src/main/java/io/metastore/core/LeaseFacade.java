@@ -116,7 +116,8 @@ final class LeaseFacade {
     return writes.propose(
         () -> {},
         // Without the unknown fields, which could fill the log.
-        Proposal.newBuilder().setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(request.getID())),
+        Proposal.newBuilder()
+            .setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(request.getID())),
         timeout,
         LeaseRevokeResponse.Builder.class,
         response -> response.setHeader(writes.complete(response.getHeader())).build());

@@ -1,14 +1,14 @@
 package io.metastore.core;
 
-import io.metastore.core.message.RangeRequest;
-import io.metastore.core.message.RequestOp;
-import io.metastore.core.message.Proposal;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.apply.LogCommand;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.auth.Permissions;
 import io.metastore.core.auth.ProposalCheck;
+import io.metastore.core.message.Proposal;
+import io.metastore.core.message.RangeRequest;
+import io.metastore.core.message.RequestOp;
 import io.metastore.core.mvcc.KeyQuotas;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.prefixquota.QuotaLedger;

@@ -73,10 +73,9 @@ record WritePath(
   }
 
   /**
-   * Checks a command and proposes it, unless this member has no space for it, or {@linkplain Precheck
-   * apply would refuse it}. In etcd, {@code
-   * server/etcdserver/api/v3rpc/quota.go} wraps {@code key.go} and {@code lease.go} in the same
-   * way.
+   * Checks a command and proposes it, unless this member has no space for it, or {@linkplain
+   * Precheck apply would refuse it}. In etcd, {@code server/etcdserver/api/v3rpc/quota.go} wraps
+   * {@code key.go} and {@code lease.go} in the same way.
    *
    * @param check throws a {@link MetastoreException} if the request is refused
    * @param complete turns the state machine's response into the one for the caller
@@ -115,13 +114,12 @@ record WritePath(
     } catch (MetastoreException e) {
       return CompletableFuture.failedFuture(e);
     }
-    return outcome
-        .thenApply(
-            reply ->
-                switch (reply) {
-                  case Reply.Done done -> complete.apply(responseType.cast(done.response()));
-                  case Reply.Refused refused -> throw refusal(refused);
-                });
+    return outcome.thenApply(
+        reply ->
+            switch (reply) {
+              case Reply.Done done -> complete.apply(responseType.cast(done.response()));
+              case Reply.Refused refused -> throw refusal(refused);
+            });
   }
 
   /** Checks and proposes a put, and passes its response through a function. */
@@ -167,7 +165,7 @@ record WritePath(
 
   /** Comes after the precheck, so that a refused command counts against no limit of the memory. */
   private CompletableFuture<Reply> admit(Proposal proposal, long cost, Duration timeout) {
-    memory.check(proposal, cost);
+    memory.check(proposal, cost, reads.views().auth());
     return propose(packed(proposal), timeout, 1);
   }
 

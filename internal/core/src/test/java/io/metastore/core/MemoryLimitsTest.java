@@ -5,14 +5,26 @@ import static io.metastore.core.StoreRig.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.Message;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.core.auth.Identity;
+import io.metastore.core.auth.token.TokenTable;
+import io.metastore.core.message.AlarmRequest;
+import io.metastore.core.message.AlarmRequest.AlarmAction;
+import io.metastore.core.message.AlarmType;
+import io.metastore.core.message.AuthCommand;
+import io.metastore.core.message.AuthRoleAddRequest;
+import io.metastore.core.message.AuthUserChangePasswordRequest;
+import io.metastore.core.message.AuthUserDeleteRequest;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseRevokeRequest;
+import io.metastore.core.message.Permission;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.quota.MemoryGuard;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -135,6 +147,73 @@ final class MemoryLimitsTest {
     small.compact(CompactionRequest.newBuilder().setRevision(revision).build(), TIMEOUT).get();
     pass();
     put(small, LONG).get();
+  }
+
+  private CompletableFuture<?> change(ReplicatedStore store, AuthCommand.Builder command) {
+    TokenTable tokens = new TokenTable(TIMEOUT, HEAP_BYTES, () -> 0, () -> 0);
+    return new AuthFacade(rig.published, rig.consensus.ports(), store, tokens)
+        .change(Identity.TRUSTED, command.build(), Message.class, TIMEOUT);
+  }
+
+  private static AuthCommand.Builder addRole(String name) {
+    return AuthCommand.newBuilder().setRoleAdd(AuthRoleAddRequest.newBuilder().setName(name));
+  }
+
+  @Test
+  void usersAndRolesBeyondTheLimitCanBeDeletedButNotAdded() throws Exception {
+    change(other, AuthRig.addUser(LONG)).get();
+    change(small, AuthRig.addUser("ann")).get();
+    change(small, addRole("team")).get();
+    pass();
+    var password =
+        AuthUserChangePasswordRequest.newBuilder().setName("ann").setHashedPassword("aGFzaA==");
+
+    for (AuthCommand.Builder more :
+        List.of(
+            AuthRig.addUser("bob"),
+            addRole("other"),
+            AuthRig.grantRole("ann", "team"),
+            AuthRig.grant("team", Permission.Type.READ, "a", "b"),
+            AuthCommand.newBuilder()
+                .setUserChangePassword(password.clone().setHashedPassword("h".repeat(400))))) {
+      assertRefused("users, roles or permissions", change(small, more));
+    }
+    change(small, AuthCommand.newBuilder().setUserChangePassword(password)).get();
+    var delete = AuthUserDeleteRequest.newBuilder().setName(LONG);
+    change(small, AuthCommand.newBuilder().setUserDelete(delete)).get();
+    pass();
+    change(small, AuthRig.addUser("bob")).get();
+  }
+
+  @Test
+  void permissionsOfARoleCountForEachOfItsUsers() throws Exception {
+    change(other, addRole("team")).get();
+    for (int i = 0; i < 7; i++) {
+      change(other, AuthRig.addUser("u" + i)).get();
+      change(other, AuthRig.grant("team", Permission.Type.READ, "k" + i, "")).get();
+    }
+    change(small, AuthRig.grantRole("u0", "team")).get();
+    for (int i = 1; i < 7; i++) {
+      change(other, AuthRig.grantRole("u" + i, "team")).get();
+    }
+    pass();
+    assertRefused("users, roles or permissions", change(small, addRole("other")));
+  }
+
+  @Test
+  void alarmsOfClientsAreRefusedAtTheLimit() throws Exception {
+    rig.memory = new MemoryGuard(512 << 10, null, rig.published::acquire, () -> nanos);
+    ReplicatedStore member = rig.withKeyLimit(0);
+    ReplicatedStore client = member.as(Identity.ANONYMOUS);
+    var alarm =
+        AlarmRequest.newBuilder().setAction(AlarmAction.ACTIVATE).setAlarm(AlarmType.NOSPACE);
+    client.alarm(alarm.setMemberID(1).build(), TIMEOUT).get();
+    member.alarm(alarm.setMemberID(2).build(), TIMEOUT).get();
+    pass();
+
+    assertRefused("2 alarms", client.alarm(alarm.setMemberID(3).build(), TIMEOUT));
+    member.alarm(alarm.build(), TIMEOUT).get();
+    client.alarm(alarm.setAction(AlarmAction.DEACTIVATE).build(), TIMEOUT).get();
   }
 
   @Test

@@ -65,7 +65,8 @@ final class PrecheckTest {
 
   private CompletableFuture<?> change(ReplicatedStore store, AuthCommand.Builder command) {
     return new AuthFacade(users.rig.published, users.rig.consensus.ports(), store, users.tokens)
-        .change(store.writes().reads().caller().identity(), command.build(), Message.class, TIMEOUT);
+        .change(
+            store.writes().reads().caller().identity(), command.build(), Message.class, TIMEOUT);
   }
 
   private void setQuota(long bytes, long keys) {

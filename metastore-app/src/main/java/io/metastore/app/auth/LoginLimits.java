@@ -8,11 +8,12 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
+import com.google.common.hash.HashCode;
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
-import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.memory.MemoryBudget;
 import io.metastore.app.metrics.LoginMetrics;
 import io.metastore.protocol.logging.LogLine;
 import java.net.Inet6Address;
@@ -58,7 +59,10 @@ public final class LoginLimits {
   private static final Duration PAIR_KNOWN = Duration.ofDays(1);
   private static final Duration FAILURE_KNOWN = Duration.ofMinutes(10);
   private static final int FIRST_TRIES_PER_FAILURE = 10;
-  private static final int ENTRIES_MAX = 100_000;
+
+  /** For each of the four tables. An entry takes up to 500 bytes. */
+  private static final long ENTRIES_MAX = MemoryBudget.ofHeap().bytes() / (32 << 10);
+
   private static final int NAME_LENGTH_MAX = 64;
 
   /** Groups of an IPv6 address that name a network: one host may use all addresses in it. */
@@ -76,9 +80,9 @@ public final class LoginLimits {
   // Each failure moves the time of its subjects ahead by the same share of the window.
   // A time that lies a whole window ahead is at the limit; one in the past means no failures.
   private final LoadingCache<Subject, AtomicLong> failures;
-  // Pairs of a user and an address, and wrong passwords of a user, with the user's hash of that
-  // time.
-  private final Cache<Subject, ByteString> failedRecently;
+  // Pairs of a user and an address, and wrong passwords of a user, with a digest of the user's
+  // hash of that time.
+  private final Cache<Subject, HashCode> failedRecently;
   private final Cache<Subject, Boolean> knownPairs =
       CacheBuilder.newBuilder().maximumSize(ENTRIES_MAX).expireAfterAccess(PAIR_KNOWN).build();
   private final Cache<String, Boolean> warned =
@@ -162,7 +166,8 @@ public final class LoginLimits {
      */
     public boolean verify(byte[] hash, BooleanSupplier check) {
       requireBelowLimit();
-      ByteString stored = ByteString.copyFrom(hash);
+      // A client may have set a hash of any length.
+      HashCode stored = digests.get().hashBytes(hash);
       boolean right = !isRepeated(stored) && check.getAsBoolean();
       counting.lock();
       try {
@@ -180,11 +185,11 @@ public final class LoginLimits {
       }
     }
 
-    private boolean isRepeated(ByteString hash) {
+    private boolean isRepeated(HashCode hash) {
       return hash.equals(failedRecently.getIfPresent(password));
     }
 
-    private void countFailure(ByteString hash) {
+    private void countFailure(HashCode hash) {
       metrics.failed();
       if (!isRepeated(hash)) {
         if (isKnown()) {

@@ -19,6 +19,8 @@ public final class CallMetrics {
   /** Maximum number of client versions with a series of their own, because clients may send any. */
   private static final int VERSIONS_MAX = 100;
 
+  private static final int VERSION_CHARS_MAX = 32;
+
   private static final String UNARY = "unary";
   private static final String NO_VERSION = "unknown";
   private static final String OTHER_VERSION = "other";
@@ -130,7 +132,10 @@ public final class CallMetrics {
       String version = apiVersion == null ? NO_VERSION : apiVersion;
       LongAdder count = requests.get(version);
       if (count == null) {
-        String series = requests.size() < VERSIONS_MAX ? version : OTHER_VERSION;
+        String series =
+            requests.size() < VERSIONS_MAX && version.length() <= VERSION_CHARS_MAX
+                ? version
+                : OTHER_VERSION;
         count = requests.computeIfAbsent(series, first -> new LongAdder());
       }
       count.increment();

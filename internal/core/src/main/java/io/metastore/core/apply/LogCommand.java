@@ -1,13 +1,11 @@
 package io.metastore.core.apply;
 
-import io.metastore.core.auth.AuthState;
-import io.metastore.core.mvcc.ReadState;
-import io.metastore.core.mvcc.KeyQuotas;
 import com.google.protobuf.Message;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.auth.AuthCommands;
 import io.metastore.core.auth.AuthLedger;
+import io.metastore.core.auth.AuthState;
 import io.metastore.core.compact.Compaction;
 import io.metastore.core.consensus.Reply;
 import io.metastore.core.member.Downgrades;
@@ -17,9 +15,10 @@ import io.metastore.core.message.ProposalOrBuilder;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.mirror.MirrorCommands;
-import io.metastore.core.mvcc.KeyCommands;
+import io.metastore.core.mvcc.KeyQuotas;
 import io.metastore.core.mvcc.LeaseCommands;
 import io.metastore.core.mvcc.MvccWriter;
+import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.range.RangeCollector;
 import io.metastore.core.quota.Admission;
 import io.metastore.core.quota.Admission.Kind;

@@ -1,18 +1,18 @@
 package io.metastore.core.apply;
 
-import io.metastore.core.prefixquota.QuotaLedger;
-import io.metastore.core.mvcc.KeyQuotas;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.auth.AuthState;
 import io.metastore.core.auth.AuthTable;
 import io.metastore.core.mvcc.DiskReaders;
+import io.metastore.core.mvcc.KeyQuotas;
 import io.metastore.core.mvcc.OperationCounts;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.SpillRecovery;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.StoreState;
+import io.metastore.core.prefixquota.QuotaLedger;
 import io.metastore.core.reply.ExpectedReplies;
 import io.metastore.core.version.ClusterVersion;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,10 +1,10 @@
 package io.metastore.core.apply;
 
-import io.metastore.core.mvcc.KeyQuotas;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.auth.AuthState;
 import io.metastore.core.member.StoredVersion;
 import io.metastore.core.mvcc.DiskReaders;
+import io.metastore.core.mvcc.KeyQuotas;
 import io.metastore.core.mvcc.OperationCounts;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreState;

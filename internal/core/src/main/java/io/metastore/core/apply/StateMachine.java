@@ -1,6 +1,5 @@
 package io.metastore.core.apply;
 
-import io.metastore.core.mvcc.KeyQuotas;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
@@ -14,6 +13,7 @@ import io.metastore.core.auth.TokenChange;
 import io.metastore.core.consensus.Reply;
 import io.metastore.core.digest.ChangeDigests;
 import io.metastore.core.message.Proposal;
+import io.metastore.core.mvcc.KeyQuotas;
 import io.metastore.core.mvcc.LeaseChange;
 import io.metastore.core.mvcc.MvccWriter;
 import io.metastore.core.mvcc.OperationCounts;

@@ -1,6 +1,5 @@
 package io.metastore.core.auth;
 
-import org.jspecify.annotations.Nullable;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.core.message.AuthSwitch;
@@ -11,6 +10,7 @@ import io.metastore.core.mvcc.MvccWriter;
 import io.metastore.core.mvcc.OverlayView;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Users and roles during one drain. Each command sees the changes of the earlier ones. Belongs to

@@ -3,6 +3,7 @@ package io.metastore.core.auth;
 import io.metastore.core.message.Role;
 import io.metastore.core.message.User;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -28,6 +29,7 @@ public final class AuthState {
   private final SortedMap<String, User> users;
   private final SortedMap<String, Role> roles;
   private final Map<String, Rights> rights = new ConcurrentSkipListMap<>();
+  private final Map<String, Rights> rightsOfRoles = new ConcurrentSkipListMap<>();
 
   /** Returns the state of a new store, in which authentication is off. */
   public static AuthState none() {
@@ -84,7 +86,18 @@ public final class AuthState {
     User known = users.get(user);
     return known == null
         ? Optional.empty()
-        : Optional.of(rights.computeIfAbsent(user, name -> Rights.of(known, roles)));
+        : Optional.of(rights.computeIfAbsent(user, name -> Rights.of(known, rightsOfRoles(known))));
+  }
+
+  private List<Rights> rightsOfRoles(User user) {
+    return user.getRolesList().stream()
+        // The role root can be granted without a record of its own.
+        .flatMap(name -> role(name).map(role -> rightsOf(name, role)).stream())
+        .toList();
+  }
+
+  private Rights rightsOf(String name, Role role) {
+    return rightsOfRoles.computeIfAbsent(name, _ -> Rights.of(role));
   }
 
   AuthState switched(boolean on, long newRevision) {

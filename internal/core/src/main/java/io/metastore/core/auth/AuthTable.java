@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -79,14 +80,17 @@ public final class AuthTable {
   private static <T> SortedMap<String, T> all(
       StorageView view, byte kind, Parser<T> parser, Function<T, String> name) {
     SortedMap<String, T> found = new TreeMap<>();
+    forEach(view, kind, parser, record -> found.put(name.apply(record), record));
+    return found;
+  }
+
+  static <T> void forEach(StorageView view, byte kind, Parser<T> parser, Consumer<T> action) {
     KeyRange range = KeyRange.prefix(new byte[] {kind});
     try (Cursor cursor = view.scan(Keyspace.AUTH, range, ScanDirection.FORWARD)) {
       while (cursor.next()) {
-        T record = decode(parser, cursor.value());
-        found.put(name.apply(record), record);
+        action.accept(decode(parser, cursor.value()));
       }
     }
-    return found;
   }
 
   private static <T> T decode(Parser<T> parser, byte[] encoded) {

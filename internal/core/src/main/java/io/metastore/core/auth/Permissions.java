@@ -214,7 +214,8 @@ public final class Permissions {
     check(request.getFailureList(), view, checkedLeases);
   }
 
-  private void check(List<RequestOp> operations, @Nullable StorageView view, Set<Long> checkedLeases) {
+  private void check(
+      List<RequestOp> operations, @Nullable StorageView view, Set<Long> checkedLeases) {
     for (RequestOp op : operations) {
       switch (op.getRequestCase()) {
         case REQUEST_RANGE -> check(op.getRequestRange());

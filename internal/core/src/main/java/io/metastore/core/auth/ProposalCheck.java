@@ -1,11 +1,11 @@
 package io.metastore.core.auth;
 
-import org.jspecify.annotations.Nullable;
 import io.metastore.api.ClusterOperation;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.message.AlarmRequest.AlarmAction;
 import io.metastore.core.message.AuthCommand;
 import io.metastore.core.message.Proposal;
+import org.jspecify.annotations.Nullable;
 
 /** Mapping from each command to the permission that it needs. */
 public final class ProposalCheck {

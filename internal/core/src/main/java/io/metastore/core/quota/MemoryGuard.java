@@ -6,6 +6,11 @@ import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.ScanDirection;
+import io.metastore.api.storage.StorageView;
+import io.metastore.core.auth.AuthSize;
+import io.metastore.core.auth.AuthState;
+import io.metastore.core.message.AlarmRequest.AlarmAction;
+import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.ProposalOrBuilder;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RequestOp;
@@ -19,11 +24,13 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits for the contents of the store that take memory: leases, long keys, and all data of an
- * engine on the heap (ADR 55).
+ * Limits for the contents of the store that take memory: leases, long keys, users and roles,
+ * alarms, and all data of an engine on the heap (ADR 55).
  *
  * <p>It refuses only commands that add to such contents, and only before they are proposed. It
  * raises no alarm. So members with other limits apply the same log, and a store beyond a limit
@@ -41,10 +48,15 @@ public final class MemoryGuard {
   /** RocksDB's indexes take four times the size of long keys, outside the heap. */
   private static final int HEAP_PER_LONG_KEYS = 16;
 
+  private static final int HEAP_PER_AUTH = 16;
+
+  /** Each answer to {@code Status} lists all alarms. */
+  private static final int HEAP_BYTES_PER_ALARM = 256 << 10;
+
   /** A delete of all keys, and the change to a snapshot, hold the data twice for a moment. */
   private static final int HEAP_PER_DATA = 3;
 
-  /** Rows of a scan for long keys after which the leases have their turn. */
+  /** Rows of a scan for long keys after which the other counts have their turn. */
   private static final int ROWS_PER_TURN = 1 << 16;
 
   private static final Duration IDLE_PAUSE = Duration.ofHours(1);
@@ -55,6 +67,8 @@ public final class MemoryGuard {
   private final Quota data;
   private final EstimatedTally leases;
   private final EstimatedTally longKeys;
+  private final EstimatedTally auth;
+  private final EstimatedTally alarms;
   private final Chore chore = new Chore();
   // True while the task waits to be woken. Written by that task.
   private volatile boolean idle = true;
@@ -77,15 +91,28 @@ public final class MemoryGuard {
             : new Quota(heapBytes / HEAP_PER_DATA, dataBytes, nanoTime);
     leases = new EstimatedTally(heapBytes / HEAP_BYTES_PER_LEASE, nanoTime);
     longKeys = new EstimatedTally(heapBytes / HEAP_PER_LONG_KEYS, nanoTime);
+    auth = new EstimatedTally(heapBytes / HEAP_PER_AUTH, nanoTime);
+    alarms = new EstimatedTally(heapBytes / HEAP_BYTES_PER_ALARM, nanoTime);
   }
 
   /**
    * Checks a command that is about to be proposed.
    *
-   * @param cost estimated size of the command in bytes; 0 if it adds nothing
+   * @param cost estimated size of the command in bytes; 0 if it adds no key and no lease
+   * @param users the newest users and roles
    * @throws MetastoreException if the command would exceed a limit
    */
-  public void check(ProposalOrBuilder command, long cost) {
+  public void check(ProposalOrBuilder command, long cost, AuthState users) {
+    long growth = AuthSize.growth(users, command.getAuth());
+    if (growth > 0 && !admits(auth, growth)) {
+      throw refusal("the memory allows no more users, roles or permissions; delete some");
+    }
+    // The alarms that a member raises itself are few, and must not be refused.
+    if (command.getAlarm().getAction() == AlarmAction.ACTIVATE
+        && command.getFromClient()
+        && !admits(alarms, 1)) {
+      throw refusal("the memory allows no more than " + alarms.limit() + " alarms; disarm some");
+    }
     if (cost == 0) {
       return;
     }
@@ -139,7 +166,7 @@ public final class MemoryGuard {
           count();
           // Before the question, so that a demand is either seen here or wakes this task.
           idle = true;
-          if (!leases.wantsCount() && !longKeys.wantsCount()) {
+          if (Stream.of(leases, longKeys, auth, alarms).noneMatch(EstimatedTally::wantsCount)) {
             return IDLE_PAUSE.toNanos();
           }
           idle = false;
@@ -149,8 +176,20 @@ public final class MemoryGuard {
 
   /** Makes the counts that are due. */
   public void count() throws InterruptedException {
-    leases.countIfDue(this::countLeases);
+    countSmallTables();
     longKeys.countIfDue(this::countLongKeys);
+  }
+
+  private void countSmallTables() throws InterruptedException {
+    leases.countIfDue(this::countLeases);
+    auth.countIfDue(() -> count(AuthSize::of));
+    alarms.countIfDue(() -> count(view -> Alarms.list(view, AlarmType.NONE).size()));
+  }
+
+  private long count(ToLongFunction<StorageView> table) {
+    try (PublishedView view = views.get()) {
+      return table.applyAsLong(view.view());
+    }
   }
 
   private long countLeases() {
@@ -181,7 +220,7 @@ public final class MemoryGuard {
               bytes += key.length - KEY_BYTES_FREE;
             }
             if (row % ROWS_PER_TURN == 0) {
-              leases.countIfDue(this::countLeases);
+              countSmallTables();
             }
           }
         }

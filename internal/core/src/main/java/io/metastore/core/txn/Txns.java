@@ -1,6 +1,5 @@
 package io.metastore.core.txn;
 
-import io.metastore.core.mvcc.KeyQuotas;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.Compare;
@@ -17,6 +16,7 @@ import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.message.TxnResponseOrBuilder;
 import io.metastore.core.mvcc.KeyCommands;
+import io.metastore.core.mvcc.KeyQuotas;
 import io.metastore.core.mvcc.MvccWriter;
 import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.RevisionGaps;

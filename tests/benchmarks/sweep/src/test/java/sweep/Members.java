@@ -12,8 +12,10 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.Metadata;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import io.metastore.api.memory.MemoryPool;
 import io.metastore.app.gateway.JsonRequests;
 import io.metastore.app.gateway.JsonWriter;
+import io.metastore.app.grpc.RequestLimits;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -105,9 +107,8 @@ final class Members {
     }
     String wrapper = "{\"result\":";
     byte[] json = line.substring(line.startsWith(wrapper) ? wrapper.length() : 0).getBytes(UTF_8);
-    try (var messages = new JsonRequests<>(method.emptyResponse(), json)) {
-      return messages.next();
-    }
+    var none = new RequestLimits(Integer.MAX_VALUE, 0, MemoryPool.of(Long.MAX_VALUE));
+    return new JsonRequests<>(method.emptyResponse(), json, none).next();
   }
 
   /** Sends a request such as {@code GET /kv/a}, and returns the body of the response. */

@@ -5,8 +5,10 @@ import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.metastore.app.grpc.RefusedRequestException;
 import io.metastore.app.grpc.ServiceCall;
 import io.metastore.app.http.Backpressure;
+import io.metastore.app.http.Body;
 import io.metastore.app.http.HttpExchange;
 import io.metastore.app.http.HttpListener;
 import io.metastore.app.http.HttpReply;
@@ -54,6 +56,7 @@ final class GatewayCall<Q extends Message, R extends Message>
   // Belongs to the thread that responds.
   private @Nullable R response;
   // The event loop owns all fields below.
+  private @Nullable Body body;
   private @Nullable JsonRequests<Q> requests;
   private boolean refused;
 
@@ -68,7 +71,7 @@ final class GatewayCall<Q extends Message, R extends Message>
     this.stream = webSocket;
     this.webSocket = webSocket != null;
     if (webSocket == null) {
-      this.requests = new JsonRequests<>(method.prototype(), exchange.call().takeBody());
+      takeRequests(exchange.call().takeBody());
     }
     Attributes client =
         Attributes.newBuilder()
@@ -106,22 +109,29 @@ final class GatewayCall<Q extends Message, R extends Message>
           call.pass(request);
         }
       }
-    } catch (JsonRequests.MalformedException e) {
+    } catch (RefusedRequestException e) {
+      dropRequests();
       refused = true;
       sending.lock();
       try {
-        call.close(Status.INVALID_ARGUMENT.withDescription(e.getMessage()), new Metadata());
+        call.close(e.status(), new Metadata());
       } finally {
         sending.unlock();
       }
     }
   }
 
+  private void takeRequests(Body json) {
+    body = json;
+    requests = new JsonRequests<>(method.prototype(), json.bytes(), method.limits());
+  }
+
   private void dropRequests() {
-    if (requests != null) {
-      requests.close();
-      requests = null; // a closed parser still keeps its input
+    if (body != null) {
+      body.close();
     }
+    body = null;
+    requests = null;
   }
 
   @Override
@@ -156,8 +166,8 @@ final class GatewayCall<Q extends Message, R extends Message>
   }
 
   @Override
-  public void message(byte[] ofWebSocket) {
-    requests = new JsonRequests<>(method.prototype(), ofWebSocket);
+  public void message(Body ofWebSocket) {
+    takeRequests(ofWebSocket);
     requestWanted();
   }
 

@@ -4,11 +4,11 @@ import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.metastore.app.grpc.EtcdServices;
 import io.metastore.app.http.Endpoint;
 import io.metastore.app.http.HttpCall;
 import io.metastore.app.http.HttpExchange;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -25,10 +25,10 @@ public final class JsonGateway implements Endpoint {
    * @param services services of the client port
    * @param messageBytesMax size of the longest message of a WebSocket
    */
-  public JsonGateway(List<ServerServiceDefinition> services, int messageBytesMax) {
+  public JsonGateway(EtcdServices services, int messageBytesMax) {
     this.messageBytesMax = messageBytesMax;
     Map<String, ServerMethodDefinition<?, ?>> served = new HashMap<>();
-    for (ServerServiceDefinition service : services) {
+    for (ServerServiceDefinition service : services.definitions()) {
       service
           .getMethods()
           .forEach(method -> served.put(method.getMethodDescriptor().getFullMethodName(), method));
@@ -38,7 +38,7 @@ public final class JsonGateway implements Endpoint {
             (path, name) -> {
               ServerMethodDefinition<?, ?> method = served.get(name);
               if (method != null) {
-                methods.put(path, GatewayMethod.of(method));
+                methods.put(path, GatewayMethod.of(method, services.requestLimits()));
               }
             });
   }

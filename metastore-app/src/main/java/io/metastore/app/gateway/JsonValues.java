@@ -5,7 +5,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.UnsafeByteOperations;
-import io.metastore.app.gateway.JsonRequests.MalformedException;
+import io.metastore.app.grpc.RefusedRequestException;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -26,13 +26,13 @@ final class JsonValues {
 
   private JsonValues() {}
 
-  static MalformedException refusal(FieldDescriptor field, String allowed) {
-    return new MalformedException("field " + field.getName() + " must be " + allowed);
+  static RefusedRequestException refusal(FieldDescriptor field, String allowed) {
+    return JsonRequests.malformed("field " + field.getName() + " must be " + allowed);
   }
 
   /** Returns the value at the current token; null if it is to be ignored. */
   static @Nullable Object read(JsonParser json, FieldDescriptor field)
-      throws IOException, MalformedException {
+      throws IOException, RefusedRequestException {
     return switch (field.getType()) {
       case INT32, UINT32, INT64, UINT64 -> integer(json, field);
       case BOOL ->
@@ -52,7 +52,7 @@ final class JsonValues {
   }
 
   private static Object integer(JsonParser json, FieldDescriptor field)
-      throws IOException, MalformedException {
+      throws IOException, RefusedRequestException {
     boolean isInt = field.getJavaType() == FieldDescriptor.JavaType.INT;
     boolean unsigned =
         field.getType() == FieldDescriptor.Type.UINT32
@@ -68,7 +68,7 @@ final class JsonValues {
   }
 
   private static int number(JsonParser json, FieldDescriptor field)
-      throws IOException, MalformedException {
+      throws IOException, RefusedRequestException {
     BigInteger value = json.currentToken().isNumeric() ? whole(json) : null;
     if (value == null || value.bitLength() >= Integer.SIZE) {
       throw refusal(field, "the name or the number of a constant");
@@ -99,7 +99,7 @@ final class JsonValues {
   }
 
   private static String string(JsonParser json, FieldDescriptor field)
-      throws IOException, MalformedException {
+      throws IOException, RefusedRequestException {
     if (json.currentToken() != JsonToken.VALUE_STRING) {
       throw refusal(field, "a string");
     }
@@ -112,7 +112,7 @@ final class JsonValues {
   }
 
   private static ByteString bytes(JsonParser json, FieldDescriptor field)
-      throws IOException, MalformedException {
+      throws IOException, RefusedRequestException {
     if (json.currentToken() != JsonToken.VALUE_STRING) {
       throw refusal(field, "a string in Base64");
     }

@@ -114,6 +114,7 @@ public final class EtcdServices implements AutoCloseable {
         new CallResources(
             new IncomingRequests(
                 limits.requestBytesMax(),
+                limits.txnOpsMax(),
                 memory.pool(MemoryShare.REQUESTS),
                 memory.pool(MemoryShare.MESSAGES)),
             new UnreadResponses(memory.pool(MemoryShare.UNSENT_REPLIES), later),
@@ -156,6 +157,11 @@ public final class EtcdServices implements AutoCloseable {
     return methods.resources().requests();
   }
 
+  /** Returns the limits of one request, for the decoders of HTTP. */
+  public RequestLimits requestLimits() {
+    return methods.resources().requests().limits();
+  }
+
   /** Returns the account of a request, with the user that its credentials prove. */
   public Account account(Attributes connection, Metadata headers) {
     return methods.callers().account(connection, headers);
@@ -170,7 +176,9 @@ public final class EtcdServices implements AutoCloseable {
   public List<ServerServiceDefinition> definitions() {
     return Stream.concat(
             methods.services().values().stream().map(ServerServiceDefinition.Builder::build),
-            Stream.of(health.getHealthService().bindService()))
+            Stream.of(
+                RequestMarshaller.readingHealth(
+                    health.getHealthService().bindService(), requestLimits())))
         .map(service -> ServerInterceptors.intercept(service, open))
         .toList();
   }

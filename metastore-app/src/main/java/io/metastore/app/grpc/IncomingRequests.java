@@ -2,11 +2,9 @@ package io.metastore.app.grpc;
 
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
-import io.grpc.Status;
 import io.metastore.api.memory.MemoryPool;
 import io.metastore.core.fair.Flow;
 import io.metastore.core.fair.Holdings;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Limits for the size of one request, and for the memory of all. Each call counts its own in a
@@ -19,9 +17,8 @@ final class IncomingRequests extends ServerStreamTracer.Factory {
   /** Overhead of the encoding that is added to the operator's limit, as in etcd. */
   private static final int OVERHEAD_BYTES = 512 * 1024;
 
-  private final int bytesMax;
+  private final RequestLimits limits;
   private final MemoryPool arriving;
-  private final MemoryPool messages;
   private final Holdings arrivingHeld = new Holdings();
   private final Holdings messagesHeld = new Holdings();
 
@@ -31,10 +28,9 @@ final class IncomingRequests extends ServerStreamTracer.Factory {
    * @param arriving direct memory of the requests that are not decoded yet
    * @param messages heap of the decoded ones
    */
-  IncomingRequests(int requestBytesMax, MemoryPool arriving, MemoryPool messages) {
-    this.bytesMax = requestBytesMax + OVERHEAD_BYTES;
+  IncomingRequests(int requestBytesMax, int txnOpsMax, MemoryPool arriving, MemoryPool messages) {
+    this.limits = new RequestLimits(requestBytesMax + OVERHEAD_BYTES, txnOpsMax, messages);
     this.arriving = arriving;
-    this.messages = messages;
   }
 
   /** Returns the size above which grpc-java refuses a request unread, with a text of its own. */
@@ -42,17 +38,13 @@ final class IncomingRequests extends ServerStreamTracer.Factory {
     return requestBytesMax + OVERHEAD_BYTES + ROOM_BYTES;
   }
 
-  /** Returns grpc-go's status if a request is too long, which etcd's clients know; or null. */
-  @Nullable Status checkSize(int messageBytes) {
-    return messageBytes <= bytesMax
-        ? null
-        : Status.RESOURCE_EXHAUSTED.withDescription(
-            "grpc: received message larger than max (" + messageBytes + " vs. " + bytesMax + ")");
+  RequestLimits limits() {
+    return limits;
   }
 
   @Override
   public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-    return new RequestMemory(arriving, arrivingHeld, messages, messagesHeld);
+    return new RequestMemory(arriving, arrivingHeld, limits.messages(), messagesHeld);
   }
 
   /**
@@ -63,7 +55,7 @@ final class IncomingRequests extends ServerStreamTracer.Factory {
   RequestMemory open(Flow flow, Runnable refusal) {
     RequestMemory memory = RequestMemory.TRACER.get();
     if (memory == null || memory.hasCall()) {
-      memory = new RequestMemory(arriving, arrivingHeld, messages, messagesHeld);
+      memory = new RequestMemory(arriving, arrivingHeld, limits.messages(), messagesHeld);
     }
     memory.belongTo(flow, refusal);
     return memory;

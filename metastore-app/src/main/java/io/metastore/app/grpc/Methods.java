@@ -159,7 +159,7 @@ record Methods(
     services
         .computeIfAbsent(method.getServiceName(), ServerServiceDefinition::builder)
         .addMethod(
-            RequestMarshaller.reading(method),
+            RequestMarshaller.reading(method, resources.requests().limits()),
             (call, headers) -> calls.create(this, counters, call, headers).start());
   }
 }

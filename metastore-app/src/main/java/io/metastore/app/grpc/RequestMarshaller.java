@@ -1,68 +1,64 @@
 package io.metastore.app.grpc;
 
 import com.google.protobuf.Message;
-import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.grpc.protobuf.ProtoUtils;
-import io.metastore.core.txn.NestingLimit;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.health.v1.HealthCheckRequest;
 import java.io.InputStream;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Decoder of requests with a higher limit for nested messages than protobuf's own. For an invalid
- * request it returns a marker, see {@link #isUnreadable}, and the method refuses the call.
- * grpc-java would log a stack trace and end the call with a status that does not name the reason.
+ * Makes gRPC decode the requests of a method with {@link ProtobufRequests}. A refused request
+ * becomes a placeholder, and the call finds the reason in its {@link RequestMemory}. After an
+ * exception, grpc-java would log a stack trace, and end the call without naming the reason.
  *
  * <p>Thread-safe.
  */
-final class RequestMarshaller<Q extends MessageLite>
+final class RequestMarshaller<Q extends Message>
     implements MethodDescriptor.PrototypeMarshaller<Q> {
-  /** Text of grpc-go, which adds details that depend on its decoder. */
-  static final Status REFUSAL =
-      Status.INTERNAL.withDescription(
-          "grpc: error unmarshalling request: not a message of this method, or nested too deep");
+  /** The health service keeps the name in a request, and repeats it in its refusal. */
+  private static final int HEALTH_BYTES_MAX = 1024;
 
-  // Marker for an invalid request of each class. It is compared by identity, because an empty
-  // request of a client is equal to it.
-  private static final Map<Class<?>, MessageLite> UNREADABLE = new ConcurrentHashMap<>();
+  /** The health service is no {@link ServedCall}. It refuses this request by itself. */
+  private static final HealthCheckRequest UNKNOWN_SERVICE =
+      HealthCheckRequest.newBuilder().setService("?").build();
 
-  private final MethodDescriptor.Marshaller<Q> plain;
+  private final MethodDescriptor.PrototypeMarshaller<Q> generated;
   private final Q prototype;
-  private final Q unreadable;
+  private final ProtobufRequests<Q> requests;
 
-  // Both are of the prototype's class.
-  @SuppressWarnings("unchecked")
-  private RequestMarshaller(Q prototype) {
-    this.prototype = prototype;
-    this.plain =
-        (MethodDescriptor.Marshaller<Q>)
-            ProtoUtils.marshallerWithRecursionLimit(
-                (Message) prototype, NestingLimit.REQUEST_MESSAGES_MAX);
-    this.unreadable =
-        (Q)
-            UNREADABLE.computeIfAbsent(
-                prototype.getClass(), type -> prototype.newBuilderForType().build());
+  private RequestMarshaller(
+      MethodDescriptor.PrototypeMarshaller<Q> generated, RequestLimits limits) {
+    this.generated = generated;
+    this.prototype = Objects.requireNonNull(generated.getMessagePrototype(), "prototype");
+    this.requests = new ProtobufRequests<>(prototype, limits);
   }
 
-  /** Returns a method with its requests decoded by a marshaller of this kind. */
-  static <Q extends MessageLite, R> MethodDescriptor<Q, R> reading(MethodDescriptor<Q, R> method) {
-    var generated = (MethodDescriptor.PrototypeMarshaller<Q>) method.getRequestMarshaller();
-    Q prototype = Objects.requireNonNull(generated.getMessagePrototype(), "prototype");
-    return method.toBuilder().setRequestMarshaller(new RequestMarshaller<>(prototype)).build();
+  /** Returns a generated method with its requests decoded by a marshaller of this kind. */
+  @SuppressWarnings("unchecked") // the new marshaller is for the same class of messages
+  static <Q, R> MethodDescriptor<Q, R> reading(
+      MethodDescriptor<Q, R> method, RequestLimits limits) {
+    var generated = (MethodDescriptor.PrototypeMarshaller<Message>) method.getRequestMarshaller();
+    return method.toBuilder()
+        .setRequestMarshaller(
+            (MethodDescriptor.Marshaller<Q>) new RequestMarshaller<>(generated, limits))
+        .build();
   }
 
-  /**
-   * Returns true if the client sent an invalid request.
-   *
-   * @param size serialized size of the message
-   */
-  @SuppressWarnings("ReferenceEquality") // an empty request is equal to the marker
-  static boolean isUnreadable(MessageLite message, int size) {
-    return size == 0 && UNREADABLE.get(message.getClass()) == message;
+  /** Returns gRPC's health service with its requests decoded by marshallers of this kind. */
+  static ServerServiceDefinition readingHealth(ServerServiceDefinition health, RequestLimits all) {
+    var limits = new RequestLimits(HEALTH_BYTES_MAX, all.txnOpsMax(), all.messages());
+    var service = ServerServiceDefinition.builder(health.getServiceDescriptor().getName());
+    health.getMethods().forEach(method -> add(service, method, limits));
+    return service.build();
+  }
+
+  private static <Q, R> void add(
+      ServerServiceDefinition.Builder service,
+      ServerMethodDefinition<Q, R> method,
+      RequestLimits limits) {
+    service.addMethod(reading(method.getMethodDescriptor(), limits), method.getServerCallHandler());
   }
 
   @Override
@@ -72,25 +68,23 @@ final class RequestMarshaller<Q extends MessageLite>
 
   @Override
   public Class<Q> getMessageClass() {
-    return messageClass(prototype);
-  }
-
-  @SuppressWarnings("unchecked")
-  private static <Q> Class<Q> messageClass(Q prototype) {
-    return (Class<Q>) prototype.getClass();
+    return generated.getMessageClass();
   }
 
   @Override
   public InputStream stream(Q value) {
-    return plain.stream(value);
+    return generated.stream(value);
   }
 
   @Override
   public Q parse(InputStream stream) {
     try {
-      return plain.parse(stream);
-    } catch (StatusRuntimeException e) {
-      return unreadable;
+      return requests.read(stream);
+    } catch (RefusedRequestException e) {
+      RequestMemory.TRACER.get().undecoded(e.status());
+      return prototype instanceof HealthCheckRequest
+          ? getMessageClass().cast(UNKNOWN_SERVICE)
+          : prototype;
     }
   }
 }

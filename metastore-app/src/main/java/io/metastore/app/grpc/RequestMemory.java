@@ -1,5 +1,7 @@
 package io.metastore.app.grpc;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.grpc.Context;
 import io.grpc.ServerStreamTracer;
@@ -41,6 +43,7 @@ final class RequestMemory extends ServerStreamTracer implements AutoCloseable {
   // Both are set before the first request. gRPC's health service sets neither.
   private Flow flow = Ticket.MEMBER.flow();
   private @Nullable Runnable refusal;
+  private @Nullable Status undecoded; // belongs to the event loop
 
   RequestMemory(
       MemoryPool arriving, Holdings arrivingHeld, MemoryPool messages, Holdings messagesHeld) {
@@ -55,6 +58,22 @@ final class RequestMemory extends ServerStreamTracer implements AutoCloseable {
 
   boolean hasCall() {
     return refusal != null;
+  }
+
+  /** Notes why a request of this call was not decoded. */
+  void undecoded(Status reason) {
+    undecoded = reason;
+  }
+
+  /** Returns why a request of this call was not decoded; null if all were. */
+  @Nullable Status undecoded() {
+    return undecoded;
+  }
+
+  /** Frees the last request of a stream, before the stream asks for the next one. */
+  void freeMessage() {
+    message.memory.resize(0);
+    message.charge();
   }
 
   /** Returns the memory of the complete request. */
@@ -163,8 +182,8 @@ final class RequestMemory extends ServerStreamTracer implements AutoCloseable {
     long objects =
         request instanceof TxnRequest txn
             ? objectBytes(txn, Txns.isReadOnly(txn) ? 0 : VIEW_BYTES)
-            : 0;
-    if (objects > pool.bytesMax()) {
+            : listBytes((Message) request);
+    if (request instanceof TxnRequest && objects > pool.bytesMax()) {
       return ErrorCode.TOO_MANY_OPS;
     }
     long bytes = request.getSerializedSize() + objects;
@@ -183,6 +202,19 @@ final class RequestMemory extends ServerStreamTracer implements AutoCloseable {
     // The log and the store make copies of a large write, so fewer of those may be under way.
     return (bytes <= Reservation.SMALL_BYTES_MAX || pool.bytes() < pool.bytesMax() / 2)
         && memory.tryResize(Math.min(bytes, pool.reservationBytesMax()));
+  }
+
+  /** Returns the memory of the items of all lists in a request. */
+  private static long listBytes(Message request) {
+    long sum = 0;
+    for (FieldDescriptor field : request.getDescriptorForType().getFields()) {
+      if (field.isRepeated()) {
+        sum += (long) request.getRepeatedFieldCount(field) * Decoding.itemBytes(field);
+      } else if (field.getType() == FieldDescriptor.Type.MESSAGE && request.hasField(field)) {
+        sum += listBytes((Message) request.getField(field));
+      }
+    }
+    return sum;
   }
 
   private static long objectBytes(TxnRequest txn, int viewBytes) {

@@ -149,7 +149,7 @@ abstract class ServedCall<Q extends MessageLite, R extends MessageLite>
   public final void onMessage(Q message) {
     Status refusal =
         request == null ? check(message) : Status.INTERNAL.withDescription("Too many requests");
-    ErrorCode full = refusal == null && oneRequest ? input.admit(message) : null;
+    ErrorCode full = refusal == null ? input.admit(message) : null;
     if (full != null) {
       refusal = Statuses.of(full);
     }
@@ -165,15 +165,16 @@ abstract class ServedCall<Q extends MessageLite, R extends MessageLite>
   private @Nullable Status check(Q message) {
     int size = message.getSerializedSize();
     counters.received(size);
-    if (RequestMarshaller.isUnreadable(message, size)) {
-      return RequestMarshaller.REFUSAL;
+    if (input.undecoded() != null) {
+      return input.undecoded();
     }
     if (message instanceof RangeRequest range
         && !range.getSerializable()
         && methods.learner().getAsBoolean()) {
       return Statuses.of(ErrorCode.NOT_SUPPORTED_FOR_LEARNER);
     }
-    return methods.resources().requests().checkSize(size);
+    RequestLimits limits = methods.resources().requests().limits();
+    return size > limits.bytesMax() ? limits.tooLong(size) : null;
   }
 
   /** Executes the only request of a call. A call with a stream of requests overrides this. */

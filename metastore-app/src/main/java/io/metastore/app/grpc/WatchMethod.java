@@ -182,6 +182,7 @@ final class WatchMethod extends ServedCall<WatchRequest, WatchResponse>
 
   @Override
   void released() {
+    input.close();
     methods.callers().accounts().watching().remove(this);
     if (stream != null) {
       stream.close();
@@ -242,6 +243,7 @@ final class WatchMethod extends ServedCall<WatchRequest, WatchResponse>
 
   @Override
   public void readyForRequest() {
+    input.freeMessage();
     call.request(1);
   }
 

@@ -3,20 +3,24 @@ package io.metastore.app.http;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.Reservation;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.DecoderResult;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpContentException;
 import io.netty.util.ReferenceCountUtil;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class BodyAggregator extends HttpObjectAggregator {
   private final Reservation memory;
   private @Nullable HttpRequest start;
-  private long bytes;
+  private final BodyParts parts = new BodyParts();
   private boolean refused;
 
   /**
@@ -45,14 +49,33 @@ final class BodyAggregator extends HttpObjectAggregator {
     if (message instanceof HttpRequest request) {
       start = request;
     }
-    if (message instanceof HttpContent part && !refused && !admits(part)) {
-      refuse(ctx, start, MetastoreException.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS));
-    }
     if (refused) {
       // The connection closes after the refusal. Nothing else of the client counts.
       ReferenceCountUtil.release(message);
+    } else if (message instanceof HttpContent part && part.decoderResult().isSuccess()) {
+      collect(ctx, part);
     } else {
+      forget();
       super.channelRead(ctx, message);
+    }
+  }
+
+  /** Gives the superclass the whole body as one part. */
+  private void collect(ChannelHandlerContext ctx, HttpContent part) throws Exception {
+    if (part instanceof LastHttpContent && parts.capacity() == 0) {
+      super.channelRead(ctx, part);
+      return;
+    }
+    HttpRequest request = Objects.requireNonNull(start, "a body follows its request");
+    long declared = HttpUtil.getContentLength(request, (long) maxContentLength());
+    if (!parts.add(part.content(), Math.clamp(declared, 0, maxContentLength()))) {
+      refuse(ctx, request, new TooLongHttpContentException());
+    } else if (part instanceof LastHttpContent) {
+      ByteBuf body = parts.take();
+      forget();
+      super.channelRead(ctx, new DefaultLastHttpContent(body));
+    } else if (!memory.tryResize(parts.capacity())) {
+      refuse(ctx, request, MetastoreException.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS));
     }
   }
 
@@ -65,18 +88,9 @@ final class BodyAggregator extends HttpObjectAggregator {
     ctx.fireChannelReadComplete();
   }
 
-  private boolean admits(HttpContent part) {
-    if (part instanceof LastHttpContent) {
-      forget();
-      return true;
-    }
-    bytes += part.content().readableBytes();
-    return memory.tryResize(bytes);
-  }
-
   private void forget() {
     memory.resize(0);
-    bytes = 0;
+    parts.clear();
   }
 
   /** Returns null for a body that is too long, so that the request is refused with a text. */
@@ -93,11 +107,9 @@ final class BodyAggregator extends HttpObjectAggregator {
     refuse(ctx, (HttpRequest) oversized, new TooLongHttpContentException());
   }
 
-  private void refuse(ChannelHandlerContext ctx, @Nullable HttpRequest request, Exception reason) {
+  private void refuse(ChannelHandlerContext ctx, HttpRequest request, Exception reason) {
     refused = true;
-    if (request == null) {
-      throw new IllegalStateException("a body without a request");
-    }
+    forget();
     FullHttpRequest marked =
         new DefaultFullHttpRequest(
             request.protocolVersion(),

@@ -5,24 +5,25 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
-import io.netty.handler.codec.http.websocketx.WebSocketFrameAggregator;
 
 /**
  * Collector of the frames of a WebSocket message. It closes a connection whose partial message does
  * not fit into the memory, unless that is the only one. The event loop owns all state.
  */
-final class FrameAggregator extends WebSocketFrameAggregator {
+final class FrameAggregator extends ChannelInboundHandlerAdapter {
   private final Reservation memory;
-  private long fragmentBytes;
+  private final int messageBytesMax;
+  private final BodyParts fragments = new BodyParts();
   // Bytes in the decoder, without those that were read together with the last frame.
   private long undecodedBytes;
 
   FrameAggregator(int messageBytesMax, Reservation memory) {
-    super(messageBytesMax);
+    this.messageBytesMax = messageBytesMax;
     this.memory = memory;
   }
 
@@ -33,8 +34,8 @@ final class FrameAggregator extends WebSocketFrameAggregator {
       public void channelRead(ChannelHandlerContext ctx, Object bytes) {
         undecodedBytes += ((ByteBuf) bytes).readableBytes();
         ctx.fireChannelRead(bytes);
-        if (ctx.channel().isActive() && !admits(fragmentBytes + undecodedBytes)) {
-          refuse(ctx);
+        if (ctx.channel().isActive() && !admits(fragments.capacity() + undecodedBytes)) {
+          refuse(ctx, WebSocketCloseStatus.TRY_AGAIN_LATER);
         }
       }
     };
@@ -47,29 +48,23 @@ final class FrameAggregator extends WebSocketFrameAggregator {
     return memory.tryResize(bytes);
   }
 
-  private static void refuse(ChannelHandlerContext ctx) {
-    var _ =
-        ctx.channel().writeAndFlush(new CloseWebSocketFrame(WebSocketCloseStatus.TRY_AGAIN_LATER));
+  private static void refuse(ChannelHandlerContext ctx, WebSocketCloseStatus reason) {
+    var _ = ctx.channel().writeAndFlush(new CloseWebSocketFrame(reason));
     var _ = ctx.channel().close(); // at once, because the client may receive nothing
   }
 
+  /** The decoder has checked the order of the frames. */
   @Override
-  public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
-    if (message instanceof WebSocketFrame frame) {
-      undecodedBytes = 0;
-      if (!frame.isFinalFragment()) {
-        fragmentBytes += frame.content().readableBytes();
-      } else if (frame instanceof ContinuationWebSocketFrame) {
-        fragmentBytes = 0;
-      }
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    undecodedBytes = 0;
+    if (!(message instanceof WebSocketFrame frame)
+        || (frame.isFinalFragment() && !(frame instanceof ContinuationWebSocketFrame))) {
+      ctx.fireChannelRead(message);
+    } else if (!fragments.add(frame.content(), messageBytesMax)) {
+      refuse(ctx, WebSocketCloseStatus.MESSAGE_TOO_BIG);
+    } else if (frame.isFinalFragment() && ctx.channel().isActive()) {
+      ctx.fireChannelRead(new BinaryWebSocketFrame(fragments.take()));
     }
-    super.channelRead(ctx, message);
-  }
-
-  /** Leaves reading to the connection, as {@link BodyAggregator} does. */
-  @Override
-  public void channelReadComplete(ChannelHandlerContext ctx) {
-    ctx.fireChannelReadComplete();
   }
 
   @Override

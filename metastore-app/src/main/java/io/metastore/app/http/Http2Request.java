@@ -138,7 +138,12 @@ final class Http2Request implements Responder {
     HttpExchange begun =
         new HttpExchange(
             this,
-            new HttpCall(head.method(), head.target(), head.headers(), content, client),
+            new HttpCall(
+                head.method(),
+                head.target(),
+                head.headers(),
+                new Body(content, owner.input()),
+                client),
             owner.unsent());
     exchange = begun;
     return begun;

@@ -21,7 +21,7 @@ public final class HttpCall {
   private final String method;
   private final QueryStringDecoder target;
   private final HttpHeaders headers;
-  private byte[] body;
+  private Body body;
   private final Client client;
 
   /**
@@ -39,7 +39,7 @@ public final class HttpCall {
     }
   }
 
-  HttpCall(String method, String target, HttpHeaders headers, byte[] body, Client client) {
+  HttpCall(String method, String target, HttpHeaders headers, Body body, Client client) {
     this.method = method;
     this.target = new QueryStringDecoder(target);
     this.headers = headers;
@@ -92,13 +92,13 @@ public final class HttpCall {
    * not change it.
    */
   public byte[] body() {
-    return body;
+    return body.bytes();
   }
 
-  /** Returns the body and forgets it, so that a long response does not keep it in memory. */
-  public byte[] takeBody() {
-    byte[] taken = body;
-    body = new byte[0];
+  /** Returns the body and forgets it. The caller must close it. */
+  public Body takeBody() {
+    Body taken = body;
+    body = Body.EMPTY;
     return taken;
   }
 

@@ -139,7 +139,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 request.method().name(),
                 request.uri(),
                 request.headers(),
-                ByteBufUtil.getBytes(request.content()),
+                new Body(ByteBufUtil.getBytes(request.content()), owner.input()),
                 HttpCall.Client.of(ctx.channel())),
             owner.unsent());
     exchange = next;

@@ -224,8 +224,7 @@ public final class HttpExchange {
       throw new IllegalStateException("second response to " + call.target());
     }
     begun = true;
-    // Nothing counts the body any more, and a client may leave thousands of responses unread.
-    var _ = call.takeBody();
+    call.takeBody().close(); // a client may leave thousands of responses unread
     return !ended;
   }
 
@@ -273,6 +272,7 @@ public final class HttpExchange {
   void end(boolean complete) {
     if (!ended) {
       ended = true;
+      call.takeBody().close();
       listener.ended(complete);
       responder.ended(complete);
     }

@@ -15,9 +15,11 @@ public interface HttpListener {
 
   /**
    * Called with a message of a client that uses a WebSocket, once for each {@link
-   * HttpExchange#requestMessage}.
+   * HttpExchange#requestMessage}. The listener must close it.
    */
-  default void message(byte[] message) {}
+  default void message(Body message) {
+    message.close();
+  }
 
   /**
    * Called once, at the end of the exchange.

@@ -55,7 +55,7 @@ public record HttpReply(int status, String contentType, byte[] body, Map<String,
             json -> {
               json.writeStringField("title", HttpResponseStatus.valueOf(status).reasonPhrase());
               json.writeNumberField("status", status);
-              json.writeStringField("detail", detail);
+              json.writeStringField("detail", FailureText.shortened(detail));
               json.writeNumberField("code", code);
               if (!hint.isEmpty()) {
                 json.writeStringField("hint", hint);

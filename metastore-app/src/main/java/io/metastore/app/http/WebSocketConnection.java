@@ -30,15 +30,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFrame> {
   private final HttpExchange exchange;
-  private final Reservation earlyMemory;
-  private byte @Nullable [] early;
+  private final MemoryPool input;
+  private @Nullable Body early;
   private @Nullable WebSocketOutput output;
   private boolean requested;
   private @Nullable ChannelHandlerContext context;
 
-  private WebSocketConnection(HttpExchange exchange, Reservation earlyMemory) {
+  private WebSocketConnection(HttpExchange exchange, MemoryPool input) {
     this.exchange = exchange;
-    this.earlyMemory = earlyMemory;
+    this.input = input;
   }
 
   /** Returns true if a request asks for a WebSocket in the way that this class understands. */
@@ -62,7 +62,7 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
       String protocol,
       int messageBytesMax,
       HttpHeaders headers) {
-    WebSocketConnection socket = new WebSocketConnection(exchange, new Reservation(input));
+    WebSocketConnection socket = new WebSocketConnection(exchange, input);
     var _ =
         new WebSocketServerHandshaker13("", protocol, false, messageBytesMax)
             .handshake(
@@ -94,7 +94,9 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
 
   @Override
   public void handlerRemoved(ChannelHandlerContext ctx) {
-    earlyMemory.resize(0);
+    if (early != null) {
+      early.close();
+    }
   }
 
   @Override
@@ -108,8 +110,7 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
       case CloseWebSocketFrame close ->
           output().close(close.retain()).addListener(ChannelFutureListener.CLOSE);
       default -> {
-        early = ByteBufUtil.getBytes(frame.content());
-        earlyMemory.resize(early.length); // it was admitted while it arrived
+        early = new Body(ByteBufUtil.getBytes(frame.content()), input);
         pass();
       }
     }
@@ -136,12 +137,11 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
   }
 
   private void pass() {
-    byte[] message = early;
+    Body message = early;
     ChannelHandlerContext ctx = context;
     if (requested && message != null && ctx != null) {
       requested = false;
       early = null;
-      earlyMemory.resize(0);
       ctx.read();
       exchange.listener().message(message);
     }

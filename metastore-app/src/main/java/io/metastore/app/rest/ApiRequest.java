@@ -17,6 +17,7 @@ import io.metastore.app.auth.CertificateUser;
 import io.metastore.app.grpc.ServiceCall;
 import io.metastore.app.grpc.stub.WatchGrpc;
 import io.metastore.app.http.Backpressure;
+import io.metastore.app.http.Body;
 import io.metastore.app.http.HttpCall;
 import io.metastore.app.http.HttpExchange;
 import io.metastore.app.http.HttpListener;
@@ -226,10 +227,12 @@ final class ApiRequest implements HttpListener {
     return services.accounts().apply(attributes(), metadata()).flow();
   }
 
-  /** Answers with the result of work that blocks. */
+  /** Answers with the result of work that blocks. The parameters must be read before. */
   void work(Function<CallerStore, HttpReply> work) {
     worked = true;
-    reply(services.workers().start(this, work));
+    CompletableFuture<HttpReply> started = services.workers().start(this, work);
+    Body form = http().takeBody(); // waiting work keeps its values, also after its client has left
+    reply(started.whenComplete((reply, failure) -> form.close()));
   }
 
   /** Refuses the request unless there is memory for a large response. */

@@ -2,6 +2,9 @@ package io.metastore.app.rest;
 
 import com.google.protobuf.ByteString;
 import io.metastore.api.Bytes;
+import io.metastore.app.grpc.Decoding;
+import io.metastore.app.grpc.RefusedRequestException;
+import io.metastore.app.grpc.RequestLimits;
 import io.metastore.app.http.HttpCall;
 import io.metastore.app.http.HttpReply;
 import io.metastore.protocol.history.TypedTime;
@@ -31,6 +34,13 @@ final class Parameters {
   private static final int LIMIT_DEFAULT = 100;
   private static final int LIMIT_MAX = 1000;
   private static final int FIELDS_MAX = 1024;
+
+  /** Length of a byte in percent-encoding. */
+  private static final int ENCODED_BYTES_MAX = 3;
+
+  /** Memory for each byte of a form, while it is split and decoded. */
+  private static final int FORM_COPIES = 6;
+
   private static final String ENCODE =
       ". In a value, &, % and + must be encoded, as curl --data-urlencode does";
 
@@ -48,6 +58,16 @@ final class Parameters {
   private boolean hasForm;
 
   private Parameters() {}
+
+  /** Announces the memory that the form of a request takes while it is read. */
+  static void announce(HttpCall call, RequestLimits limits, Decoding decoding)
+      throws RefusedRequestException {
+    int bytes = call.method().equals("POST") ? call.body().length : 0;
+    if (bytes > (long) ENCODED_BYTES_MAX * limits.bytesMax()) {
+      throw new RefusedRequestException(limits.tooLong(bytes));
+    }
+    decoding.addBuffers((long) FORM_COPIES * bytes);
+  }
 
   /** Reads the parameters of a request. */
   static Parameters of(HttpCall call) {

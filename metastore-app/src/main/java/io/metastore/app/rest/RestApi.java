@@ -2,7 +2,10 @@ package io.metastore.app.rest;
 
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.metastore.app.grpc.Decoding;
 import io.metastore.app.grpc.EtcdServices;
+import io.metastore.app.grpc.RefusedRequestException;
+import io.metastore.app.grpc.RequestLimits;
 import io.metastore.app.http.Endpoint;
 import io.metastore.app.http.HttpExchange;
 import io.metastore.app.http.HttpReply;
@@ -79,6 +82,7 @@ public final class RestApi implements Endpoint {
       new HttpReply(200, HttpReply.JSON, description(), Map.of());
 
   private final ApiRequest.Services services;
+  private final RequestLimits limits;
 
   /**
    * Creates the API.
@@ -96,6 +100,7 @@ public final class RestApi implements Endpoint {
           .forEach(method -> methods.put(method.getMethodDescriptor().getFullMethodName(), method));
     }
     services = new ApiRequest.Services(methods, certificateUser, grpc::account, workers);
+    limits = grpc.requestLimits();
   }
 
   private static byte[] description() {
@@ -148,7 +153,8 @@ public final class RestApi implements Endpoint {
   }
 
   private void serve(HttpExchange exchange, String path) {
-    try {
+    try (Decoding decoding = new Decoding(limits)) {
+      Parameters.announce(exchange.call(), limits, decoding);
       for (Route route : ROUTES) {
         Matcher match = route.match(path);
         if (match.matches()) {
@@ -162,6 +168,8 @@ public final class RestApi implements Endpoint {
       throw ProblemException.notFound("no such path; /openapi.json lists all paths");
     } catch (ProblemException e) {
       exchange.reply(e.reply());
+    } catch (RefusedRequestException e) {
+      exchange.reply(ProblemException.of(e.status()).reply());
     }
   }
 

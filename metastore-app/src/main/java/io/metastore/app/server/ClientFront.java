@@ -260,7 +260,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       RestApi rest = new RestApi(services, clients::certificateUser, workers);
       endpoints.put("/", rest.pagesAtRoot(new Router(endpoints)));
       endpoints.putAll(rest.endpoints());
-      endpoints.putAll(new JsonGateway(services.definitions(), textBytesMax).endpoints());
+      endpoints.putAll(new JsonGateway(services, textBytesMax).endpoints());
     }
     return endpoints;
   }
@@ -345,7 +345,11 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
         node::staysLearner,
         () -> followsLeader(node),
         new ServiceLimits(
-            limits.electionTimeout(), limits.requestTimeout(), limits.requestBytesMax(), memory),
+            limits.electionTimeout(),
+            limits.requestTimeout(),
+            limits.requestBytesMax(),
+            Integer.MAX_VALUE,
+            memory),
         timer,
         new CallMetrics(monitoring.registry()),
         monitoring.member().accounts());

@@ -10,8 +10,9 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.Status;
-import io.metastore.app.gateway.JsonRequests;
+import io.metastore.app.gateway.JsonMessages;
 import io.metastore.app.gateway.JsonWriter;
+import io.metastore.app.grpc.RefusedRequestException;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -90,13 +91,13 @@ final class GatewayChannel extends ManagedChannel {
     byte[] json = body.getBytes(StandardCharsets.UTF_8);
     var marshaller = (PrototypeMarshaller<Message>) method.getResponseMarshaller();
     Message empty = Objects.requireNonNull(marshaller.getMessagePrototype());
-    try (JsonRequests<Message> messages = new JsonRequests<>(empty, json)) {
-      Message message = messages.next();
+    try {
+      Message message = JsonMessages.first(empty, json);
       if (message == null || !tokens(json).equals(tokens(JsonWriter.message(message)))) {
         throw new AssertionError("not the JSON of " + message + ": " + text);
       }
       return message;
-    } catch (IOException | JsonRequests.MalformedException e) {
+    } catch (IOException | RefusedRequestException e) {
       throw new AssertionError("cannot read " + text, e);
     }
   }

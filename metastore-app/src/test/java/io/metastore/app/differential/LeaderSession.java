@@ -1,7 +1,8 @@
 package io.metastore.app.differential;
 
 import com.google.protobuf.ByteString;
-import io.metastore.app.gateway.JsonRequests;
+import io.metastore.app.gateway.JsonMessages;
+import io.metastore.app.grpc.RefusedRequestException;
 import io.metastore.core.message.Event;
 import io.metastore.core.message.WatchResponse;
 import java.io.BufferedReader;
@@ -38,7 +39,7 @@ final class LeaderSession {
     LeaderSession session = new LeaderSession(port);
     try {
       session.run();
-    } catch (IOException | JsonRequests.MalformedException e) {
+    } catch (IOException | RefusedRequestException e) {
       throw new IllegalStateException(session.transcript.toString(), e);
     }
     return session.transcript;
@@ -107,7 +108,7 @@ final class LeaderSession {
     }
   }
 
-  private void run() throws IOException, JsonRequests.MalformedException {
+  private void run() throws IOException, RefusedRequestException {
     // The first lease must end, but not before the leader has its keys.
     call("lease/grant", "{\"TTL\":\"15\",\"ID\":\"1\"}");
     call("lease/grant", "{\"TTL\":\"600\",\"ID\":\"2\"}");
@@ -133,11 +134,11 @@ final class LeaderSession {
   }
 
   private void readUntilLeaderIsLost(BufferedReader lines)
-      throws IOException, JsonRequests.MalformedException {
+      throws IOException, RefusedRequestException {
     while (true) {
       String line = String.valueOf(lines.readLine());
       byte[] json = line.replaceFirst("^\\{\"result\":", "").getBytes(StandardCharsets.UTF_8);
-      WatchResponse response = new JsonRequests<>(WatchResponse.getDefaultInstance(), json).next();
+      WatchResponse response = JsonMessages.first(WatchResponse.getDefaultInstance(), json);
       if (response == null) {
         throw new IOException("the watch has ended");
       }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.metastore.app.grpc.RefusedRequestException;
 import io.metastore.core.message.AuthUserAddRequest;
 import io.metastore.core.message.Compare;
 import io.metastore.core.message.LeaseKeepAliveRequest;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class JsonRequestsTest {
   private static <Q extends Message> Q read(Q prototype, String json) throws Exception {
     return Objects.requireNonNull(
-        new JsonRequests<>(prototype, json.getBytes(StandardCharsets.UTF_8)).next());
+        JsonMessages.first(prototype, json.getBytes(StandardCharsets.UTF_8)));
   }
 
   private static RangeRequest range(String json) throws Exception {
@@ -35,8 +36,8 @@ final class JsonRequestsTest {
   }
 
   private static String refusal(Message prototype, String json) {
-    return assertThrows(JsonRequests.MalformedException.class, () -> read(prototype, json))
-        .getMessage();
+    return String.valueOf(
+        assertThrows(RefusedRequestException.class, () -> read(prototype, json)).getMessage());
   }
 
   private static String refusal(String json) {
@@ -200,8 +201,7 @@ final class JsonRequestsTest {
     AuthUserAddRequest user = AuthUserAddRequest.getDefaultInstance();
     assertEquals("field name must be valid Unicode", refusal(user, "{\"name\":\"a\\ud800\"}"));
     byte[] latin = "{\"name\":\"\u00e4\"}".getBytes(StandardCharsets.ISO_8859_1);
-    assertThrows(
-        JsonRequests.MalformedException.class, () -> new JsonRequests<>(user, latin).next());
+    assertThrows(RefusedRequestException.class, () -> JsonMessages.first(user, latin));
   }
 
   @Test
@@ -222,7 +222,8 @@ final class JsonRequestsTest {
     JsonRequests<LeaseKeepAliveRequest> requests =
         new JsonRequests<>(
             LeaseKeepAliveRequest.getDefaultInstance(),
-            "{\"ID\":1}{\"ID\":\"2\"}\n {} ".getBytes(StandardCharsets.UTF_8));
+            "{\"ID\":1}{\"ID\":\"2\"}\n {} ".getBytes(StandardCharsets.UTF_8),
+            JsonMessages.UNLIMITED);
     assertEquals(1, Objects.requireNonNull(requests.next()).getID());
     assertEquals(2, Objects.requireNonNull(requests.next()).getID());
     assertEquals(0, Objects.requireNonNull(requests.next()).getID());

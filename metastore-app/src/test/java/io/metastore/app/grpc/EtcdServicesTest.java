@@ -153,7 +153,7 @@ final class EtcdServicesTest {
       assertTrue(kv.txn(txns(count)).hasHeader(), count + " in one another");
     }
     assertEquals(
-        RequestMarshaller.REFUSAL.getDescription(),
+        ProtobufRequests.UNREADABLE.getDescription(),
         refusal(() -> kv.txn(txns(NestingLimit.TXNS_MAX + 2))).getDescription());
   }
 

@@ -19,7 +19,7 @@ final class IncomingRequestsTest {
   private static final int LARGE = 1 << 20;
 
   private final IncomingRequests requests =
-      new IncomingRequests(LARGE, MemoryPool.of(3 * LARGE), MemoryPool.of(3 * LARGE));
+      new IncomingRequests(LARGE, 128, MemoryPool.of(3 * LARGE), MemoryPool.of(3 * LARGE));
   private int refused;
 
   private static Flow newCaller() {

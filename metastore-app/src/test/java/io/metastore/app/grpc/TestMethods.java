@@ -31,7 +31,7 @@ final class TestMethods implements AutoCloseable {
             Currency.ALWAYS,
             false,
             AuditLog.OFF);
-    var requests = new IncomingRequests(0, input, input);
+    var requests = new IncomingRequests(0, 128, input, input);
     var resources =
         new CallResources(requests, output, output, new Semaphore(0), streams, transfers);
     var metrics = new CallMetrics(registry);

@@ -39,7 +39,7 @@ final class UnservedInputTest {
 
   private final List<HttpExchange> exchanges = new ArrayList<>();
   private final List<Integer> messages = new ArrayList<>();
-  private final HttpConnections connections =
+  private HttpConnections connections =
       new HttpConnections(this::serve, 2 * SIZE, SIZE * 3 / 2, Duration.ofSeconds(60));
 
   private void serve(HttpExchange exchange) {
@@ -50,8 +50,9 @@ final class UnservedInputTest {
     exchange.listen(
         new HttpListener() {
           @Override
-          public void message(byte[] message) {
-            messages.add(message.length);
+          public void message(Body message) {
+            messages.add(message.bytes().length);
+            message.close();
           }
         });
   }
@@ -121,6 +122,7 @@ final class UnservedInputTest {
 
   @Test
   void pipelinedRequestsWaitInTheSocket() {
+    connections = new HttpConnections(this::serve, SIZE, 3 * SIZE, Duration.ofSeconds(60));
     Client client = new Client(PUT.repeat(10));
     assertTrue(client.unread.readableBytes() > 7 * SIZE);
     for (int i = 0; i < 10; i++) {
@@ -132,11 +134,32 @@ final class UnservedInputTest {
 
   @Test
   void anEarlyRequestCountsUntilItsClientLeaves() {
-    Client first = new Client(PUT + PUT);
+    Client first = new Client("GET / HTTP/1.1\r\n\r\n" + PUT);
     assertTrue(new Client(PUT).received().startsWith("HTTP/1.1 429 "));
     first.channel.finishAndReleaseAll();
     assertEquals("", new Client(PUT).received());
     assertEquals(2, exchanges.size());
+  }
+
+  @Test
+  void aBodyCountsUntilItsEndpointHasClosedIt() {
+    new Client(PUT);
+    Body kept = exchanges.getFirst().call().takeBody();
+    exchanges.getFirst().reply(HttpReply.empty(200));
+    assertTrue(new Client(PUT).received().startsWith("HTTP/1.1 429 "));
+    kept.close();
+    assertEquals("", new Client(PUT).received());
+  }
+
+  @Test
+  void partsOfABodyDoNotKeepTheBuffersThatTheyWereReadInto() {
+    String chunked = "PUT / HTTP/1.1\r\ntransfer-encoding: chunked\r\n\r\n";
+    ByteBuf read = Unpooled.copiedBuffer("1\r\na\r\n", ISO_8859_1);
+    new Client(chunked).channel.writeInbound(read);
+    assertEquals(0, read.refCnt());
+    read = Unpooled.copiedBuffer(frame(TEXT, 1), ISO_8859_1);
+    new Client(UPGRADE).channel.writeInbound(read);
+    assertEquals(0, read.refCnt());
   }
 
   @Test

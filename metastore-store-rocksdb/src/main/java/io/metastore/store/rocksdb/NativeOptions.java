@@ -239,10 +239,10 @@ final class NativeOptions implements AutoCloseable {
         .setMetadataBlockSize(INDEX_PARTITION_BYTES)
         // If it were pinned, damage in the top level of a merged file would stop the start.
         .setPinTopLevelIndexAndFilter(false)
-        // Indexes and filters count against the memory setting, but are evicted last.
+        // Indexes and filters count against the memory setting, but are evicted last. None is
+        // pinned: with long keys, those of the files that await a merge can exceed the whole cache.
         .setCacheIndexAndFilterBlocks(true)
         .setCacheIndexAndFilterBlocksWithHighPriority(true)
-        .setPinL0FilterAndIndexBlocksInCache(true)
         // Format 6 has checksums that cover the footer and find a block in the wrong place.
         .setFormatVersion(6);
   }

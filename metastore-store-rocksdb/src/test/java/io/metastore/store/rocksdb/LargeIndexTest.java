@@ -22,11 +22,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.RocksDBException;
 
 /** Tests of a file whose index has 4 MiB, because the two versions of each long key are alike. */
 final class LargeIndexTest {
@@ -67,6 +70,26 @@ final class LargeIndexTest {
 
       long loaded = BlobStores.figure(engine, "block_cache_bytes");
       assertTrue(loaded < 3 << 20, loaded + " bytes are in the cache");
+    }
+  }
+
+  @Test
+  void filesThatAwaitTheirMergeHoldNoMemory() throws RocksDBException {
+    RocksDbSettings settings = RocksDbSettings.of(StorageOptions.of(directory));
+    try (Database database = Database.open(directory, settings, /* create= */ true)) {
+      ColumnFamilyHandle family = database.family(Keyspace.VERSIONS);
+      database.change(family, "disable_auto_compactions=true");
+      for (int file = 0; file < 16; file++) {
+        for (int row = 0; row < ROWS / 4; row++) {
+          database.rocks().put(family, database.options().write(), key(row), VALUE);
+        }
+        database.rocks().flush(database.options().flush(), database.families());
+      }
+      assertArrayEquals(VALUE, database.rocks().get(family, key(1)));
+
+      // The indexes have 16 MiB. The last write buffer counts as pinned until it is freed.
+      long pinned = database.options().cache().getPinnedUsage();
+      assertTrue(pinned < 12 << 20, pinned + " bytes are pinned");
     }
   }
 

@@ -14,7 +14,9 @@ import io.metastore.core.count.CountIndex;
 import io.metastore.core.count.CountIndexer;
 import io.metastore.core.count.CountLimits;
 import io.metastore.core.keyindex.KeyIndexer;
+import io.metastore.core.message.AlarmType;
 import io.metastore.core.prefixquota.QuotaRecounter;
+import io.metastore.core.quota.Alarms;
 import io.metastore.core.quota.ContentSize;
 import io.metastore.core.quota.MemoryGuard;
 import io.metastore.core.quota.Quota;
@@ -29,6 +31,7 @@ import io.metastore.raft.apply.ReplaceableEngine;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.lifecycle.CloseSequence;
+import io.metastore.raft.maintenance.Erasure;
 import io.metastore.raft.maintenance.HistoryLimit;
 import io.metastore.raft.maintenance.StoreMaintenance;
 import io.metastore.raft.options.EngineOptions;
@@ -42,6 +45,7 @@ import io.metastore.raft.snapshot.StoreSnapshots;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +76,8 @@ final class StoreUpkeep {
   private final Quota quota;
   private final MemoryGuard memoryGuard;
   private final QuotaRecounter quotaRecounter;
+  private final LargeReplies replies;
+  private final CompletableFuture<Erasure> erasure = new CompletableFuture<>();
   // Set during the start.
   private volatile CopyProgress copy = new CopyProgress();
 
@@ -91,6 +97,7 @@ final class StoreUpkeep {
     this.memory = memory;
     this.engine = engine;
     this.views = views;
+    this.replies = replies;
     flusher = new Flusher(engine, views);
     compactor =
         new Compactor(
@@ -128,7 +135,12 @@ final class StoreUpkeep {
     // A replica has no quota, because its alarm would stop the puts of the whole cluster.
     long quotaBytes = replica ? Quota.UNLIMITED : options.maintenance().quotaBytes();
     quota =
-        new Quota(quotaBytes, this::usedBytes, System::nanoTime, contents, engine::reclaimSpace);
+        new Quota(
+            quotaBytes,
+            this::usedBytes,
+            System::nanoTime,
+            contents,
+            () -> erasure.thenCompose(Erasure::request));
     memoryGuard = newMemoryGuard();
     quotaRecounter = new QuotaRecounter(views::acquire, replication.consensus(), timer);
   }
@@ -202,6 +214,9 @@ final class StoreUpkeep {
       RatisRaftLog log,
       boolean instance) {
     peerSnapshots.start(scope);
+    boolean onHeap = options.engine().provider().keepsDataOnHeap();
+    var files = new Erasure.Store(engine, onHeap, views, folders, this::wantViews);
+    erasure.complete(new Erasure(files, scope));
     // A platform thread: it scans the engine.
     scope.forkPlatformRetrying("memory-guard", scope.outlastingDamage(memoryGuard::run));
     // A platform thread, for the same reason.
@@ -233,12 +248,21 @@ final class StoreUpkeep {
         .start(scope, applyLoop::applyMaintenance);
   }
 
+  /** Ends the present lists and snapshots once their clients are stuck. They keep removed data. */
+  private void wantViews() {
+    replies.wantViews();
+    clientSnapshots.wantViews();
+  }
+
   private void purged(boolean awaited) {
     flusher.removed(awaited);
+    if (Alarms.isRaised(views.state().alarms(), AlarmType.NOSPACE)) {
+      wantViews();
+    }
     // No writes come that would make the engine free the space.
     if (quota.awaitsSpace(views.state())) {
       var _ =
-          quota
+          engine
               .reclaimSpace()
               .whenComplete(
                   (done, failure) -> {

@@ -40,6 +40,7 @@ public final class ReplaceableEngine implements BlobFileEngine {
     private final StorageEngine engine;
     private final AtomicInteger references = new AtomicInteger(1);
     private final CountDownLatch unused = new CountDownLatch(1);
+    private final Set<StorageView> views = ConcurrentHashMap.newKeySet();
 
     Shared(StorageEngine engine) {
       this.engine = engine;
@@ -141,6 +142,7 @@ public final class ReplaceableEngine implements BlobFileEngine {
     public void close() {
       if (closed.compareAndSet(false, true)) {
         view.close();
+        shared.views.remove(this);
         shared.close();
       }
     }
@@ -274,11 +276,18 @@ public final class ReplaceableEngine implements BlobFileEngine {
   public StorageView view() {
     Shared shared = acquire();
     try {
-      return new View(shared.engine.view(), shared, new AtomicBoolean());
+      View view = new View(shared.engine.view(), shared, new AtomicBoolean());
+      shared.views.add(view);
+      return view;
     } catch (RuntimeException e) {
       shared.close();
       throw e;
     }
+  }
+
+  /** Returns the views of the current engine that are open now. */
+  public Set<StorageView> openViews() {
+    return Set.copyOf(current.views);
   }
 
   @Override
@@ -312,9 +321,11 @@ public final class ReplaceableEngine implements BlobFileEngine {
   }
 
   @Override
-  public CompletableFuture<Void> reclaimSpace() {
+  public CompletableFuture<Boolean> erase() {
     try (Shared shared = acquire()) {
-      return shared.engine.reclaimSpace();
+      return shared.engine instanceof BlobFileEngine blobs
+          ? blobs.erase()
+          : shared.engine.reclaimSpace().thenApply(_ -> false);
     }
   }
 

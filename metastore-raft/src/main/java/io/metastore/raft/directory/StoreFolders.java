@@ -118,6 +118,16 @@ public final class StoreFolders {
     }
   }
 
+  /** Returns the folders beside the current store that have keys and values, except the log. */
+  public List<Path> copies() throws IOException, StartException {
+    Path current = current();
+    return Stream.concat(MemberFiles.withValues(directory).stream(), all().stream())
+        .filter(entry -> !entry.equals(current) && !entry.equals(snapshots()))
+        .filter(entry -> children(entry.toFile()).findAny().isPresent())
+        .distinct()
+        .toList();
+  }
+
   /** Removes other stores and snapshots, which a crash may have left. */
   public void removeOthers(Path current) throws IOException {
     for (Path entry : all()) {

@@ -178,13 +178,6 @@ final class Database implements AutoCloseable {
     return ids;
   }
 
-  /** Returns true if an open view lacks the write with a sequence number. */
-  boolean hasViewBefore(long sequence) throws RocksDBException {
-    // Zero without a view. A view of the empty store has that number too, but it keeps nothing.
-    long oldest = rocks.getLongProperty("rocksdb.oldest-snapshot-sequence");
-    return oldest != 0 && oldest < sequence;
-  }
-
   /** Changes options of a family until the database is closed. Each has the form name=value. */
   void change(ColumnFamilyHandle family, String... options) throws RocksDBException {
     String[] names = new String[options.length];

@@ -9,8 +9,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Merges of all levels, on request. RocksDB's own merges follow the number of deletes and not their
@@ -19,8 +17,6 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. One merge runs at a time, and all who ask meanwhile share the next one.
  */
 final class FullMerges {
-  private static final Logger LOG = LoggerFactory.getLogger(FullMerges.class);
-
   private final Path directory;
   private final Database database;
   private final Gate gate;
@@ -28,7 +24,8 @@ final class FullMerges {
   private final BlobCollector blobs;
   private final ReentrantLock running = new ReentrantLock();
   // The merge that has not begun yet, if there is one.
-  private final AtomicReference<@Nullable CompletableFuture<Void>> next = new AtomicReference<>();
+  private final AtomicReference<@Nullable CompletableFuture<Boolean>> next =
+      new AtomicReference<>();
 
   FullMerges(Path directory, Database database, Gate gate, Runnable flush, BlobCollector blobs) {
     this.directory = directory;
@@ -38,10 +35,10 @@ final class FullMerges {
     this.blobs = blobs;
   }
 
-  /** Returns the end of a merge that begins after this call. */
-  CompletableFuture<Void> request() {
-    CompletableFuture<Void> merged = new CompletableFuture<>();
-    CompletableFuture<Void> waiting = next.compareAndExchange(null, merged);
+  /** Returns the end of a merge that begins after this call, with true if it was complete. */
+  CompletableFuture<Boolean> request() {
+    CompletableFuture<Boolean> merged = new CompletableFuture<>();
+    CompletableFuture<Boolean> waiting = next.compareAndExchange(null, merged);
     if (waiting != null) {
       return waiting.copy();
     }
@@ -59,17 +56,14 @@ final class FullMerges {
     database.options().fullMerge().setCanceled(true);
   }
 
-  private void run(CompletableFuture<Void> merged) {
+  private void run(CompletableFuture<Boolean> merged) {
     running.lock();
     try {
       next.set(null);
-      if (merge() && !gate.isClosed()) {
-        LOG.info("removed data is erased from the files in {}", directory);
-      }
-      merged.complete(null);
+      merged.complete(merge() && !gate.isClosed());
     } catch (RuntimeException e) {
       if (gate.isClosed()) {
-        merged.complete(null);
+        merged.complete(false);
       } else {
         merged.completeExceptionally(e);
       }
@@ -78,19 +72,14 @@ final class FullMerges {
     }
   }
 
-  /** Returns true if all that was removed before this call is erased. */
-  boolean merge() {
+  /** Returns false if the disk lacks the room. */
+  private boolean merge() {
     if (!gate.tryEnter()) {
       return false;
     }
     try {
-      long sequence = database.rocks().getLatestSequenceNumber();
       flush.run();
-      // After the flush, which short reads do not outlast.
-      boolean complete = !database.hasViewBefore(sequence);
-      if (!complete) {
-        LOG.info("removed data that a running list or backup can see stays in {}", directory);
-      }
+      boolean complete = true;
       for (ColumnFamilyHandle family : database.families()) {
         complete &= blobs.merge(family);
       }

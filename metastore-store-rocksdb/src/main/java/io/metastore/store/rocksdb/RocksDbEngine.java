@@ -248,7 +248,7 @@ final class RocksDbEngine implements BlobFileEngine {
   }
 
   @Override
-  public CompletableFuture<Void> reclaimSpace() {
+  public CompletableFuture<Boolean> erase() {
     return whileOpen("merge files", merges::request);
   }
 

@@ -1,6 +1,5 @@
 package io.metastore.store.rocksdb;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.storage.Keyspace;
@@ -18,8 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.rocksdb.RocksDB;
-import org.rocksdb.Snapshot;
 
 /** Test of the merges that free space on request. */
 final class FullMergesTest {
@@ -77,29 +74,6 @@ final class FullMergesTest {
 
       TestThreads.await("the space is free", () -> engine.sizes().inUseBytes() < 500_000);
       published.close();
-    }
-  }
-
-  @Test
-  void aValueThatAViewKeepsIsNotReportedAsErased() throws Exception {
-    RocksDbSettings settings = RocksDbSettings.of(StorageOptions.of(folder));
-    try (Database database = Database.open(folder, settings, /* create= */ true)) {
-      Gate gate = new Gate(() -> {});
-      BlobCollector blobs = new BlobCollector(folder, database, BlobFingerprints.of(folder), gate);
-      FullMerges merges = new FullMerges(folder, database, gate, () -> {}, blobs);
-      RocksDB rocks = database.rocks();
-      rocks.put(database.options().write(), BlobStores.key(1), BlobStores.value(1, 100));
-      Snapshot before = rocks.getSnapshot();
-      rocks.delete(database.options().write(), BlobStores.key(1));
-      Snapshot after = rocks.getSnapshot();
-      boolean erasedWithBoth = merges.merge();
-      rocks.releaseSnapshot(before);
-      boolean erasedWithLater = merges.merge();
-      rocks.releaseSnapshot(after);
-
-      assertFalse(erasedWithBoth);
-      assertTrue(erasedWithLater);
-      assertTrue(merges.merge());
     }
   }
 }

@@ -207,6 +207,10 @@ final class DeferredList {
     lastKey = ByteString.EMPTY;
   }
 
+  boolean holdsView() {
+    return view != null;
+  }
+
   /** Closes the cursors until the next read. */
   void pause() {
     if (scan != null) {

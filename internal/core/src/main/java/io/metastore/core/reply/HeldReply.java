@@ -37,7 +37,10 @@ final class HeldReply implements SlowReaders.Unread, AutoCloseable {
   // False while the member works on the reply.
   private volatile boolean withReader;
   private volatile boolean progressed; // reset by the tick
-  private int ticks; // belongs to the tick
+  private volatile boolean viewsWanted; // never reset
+  // These two belong to the tick.
+  private int ticks;
+  private int stuckTicks;
 
   HeldReply(LargeReplies replies, Ticket ticket, ReplyReader reader) {
     this.replies = replies;
@@ -141,15 +144,25 @@ final class HeldReply implements SlowReaders.Unread, AutoCloseable {
     progressed = true;
   }
 
+  /** From now on, the reply ends if its reader is stuck while it holds a view. */
+  void wantViews() {
+    viewsWanted = true;
+  }
+
   /** Counts a second, and closes idle cursors: they keep files that the engine has replaced. */
   void tick() {
     if (withReader && ++ticks > LargeReplies.TICKS_MAX) {
       drop();
     } else if (lock.tryLock()) {
+      boolean holdsView;
       try {
         lists.forEach(DeferredList::pause);
+        holdsView = lists.stream().anyMatch(DeferredList::holdsView);
       } finally {
         unlock();
+      }
+      if (holdsView && viewsWanted && stuckTicks >= SlowReaders.IDLE_CHECKS_MAX) {
+        drop();
       }
     }
   }
@@ -186,7 +199,8 @@ final class HeldReply implements SlowReaders.Unread, AutoCloseable {
   public boolean isStuck() {
     boolean idle = withReader && !progressed;
     progressed = false;
-    return idle && reader.isStuck();
+    stuckTicks = idle && reader.isStuck() ? stuckTicks + 1 : 0;
+    return stuckTicks > 0;
   }
 
   @Override

@@ -24,7 +24,7 @@ public final class LargeReplies implements AutoCloseable {
   /** Size of the largest reply. A gRPC message and its prefix must be shorter than 2 GiB. */
   static final int REPLY_BYTES_MAX = Integer.MAX_VALUE - (64 << 10);
 
-  /** Time for a whole reply, whose view keeps old data on the disk. */
+  /** Total time that a reply waits for its reader. Its view keeps old data on the disk. */
   static final int TICKS_MAX = 15 * 60;
 
   /** A sort that has a place may take this many times the memory of a sort that has none. */
@@ -142,6 +142,11 @@ public final class LargeReplies implements AutoCloseable {
   /** Returns true while a reply is read from a held view. */
   public boolean holdsViews() {
     return !places.isEmpty();
+  }
+
+  /** Lets each reply that holds a view now keep it only as long as its reader is not stuck. */
+  public void wantViews() {
+    open.forEach(HeldReply::wantViews);
   }
 
   /** Drops the replies whose readers have had their time, and closes the cursors of the others. */

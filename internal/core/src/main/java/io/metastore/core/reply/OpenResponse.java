@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * read once, in the order of the outline, by one thread at a time.
  *
  * <p>It holds memory and a view of the store until it is closed, which any thread may do. The
- * member {@linkplain #onDrop drops} it if its reader is stuck while others lack memory, or keeps it
- * waiting for 15 minutes in all.
+ * member {@linkplain #onDrop drops} it if its reader is stuck while the memory or the view is
+ * wanted, or keeps it waiting for 15 minutes in all.
  */
 public final class OpenResponse<R extends Message> implements AutoCloseable {
   /** Receiver of records. */

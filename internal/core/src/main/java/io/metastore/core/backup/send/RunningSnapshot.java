@@ -31,11 +31,13 @@ final class RunningSnapshot implements SnapshotStream {
   private static final Logger LOG = LoggerFactory.getLogger(RunningSnapshot.class);
   private static final String REFUSAL = "no snapshot can be sent: ";
   private static final String NO_ROOM = "the member needs its disk space";
+  private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final SnapshotSender sender;
   private final SnapshotRequest request;
   private final String version;
-  private final Duration idleMax;
+  // Lowered by any thread.
+  private volatile Duration idleMax;
   // Whoever sets this must tell the sender of the end.
   private final AtomicBoolean begun = new AtomicBoolean();
   // A permit for each request, and for the end.
@@ -119,10 +121,18 @@ final class RunningSnapshot implements SnapshotStream {
     requested.complete(piece);
   }
 
+  /** Sets the longest wait for a request, also for the present wait. */
+  void limitIdle(Duration max) {
+    idleMax = max;
+  }
+
   private void awaitRequest() throws IOException {
+    long began = System.nanoTime();
     try {
-      if (!requests.tryAcquire(idleMax.toNanos(), TimeUnit.NANOSECONDS)) {
-        throw new IOException("the client has taken nothing for " + idleMax.toSeconds() + " s");
+      while (!requests.tryAcquire(Math.min(idleMax.toNanos(), LOOK_NANOS), TimeUnit.NANOSECONDS)) {
+        if (System.nanoTime() - began >= idleMax.toNanos()) {
+          throw new IOException("the client has taken nothing for " + idleMax.toSeconds() + " s");
+        }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -44,6 +44,9 @@ public final class SnapshotSender implements AutoCloseable {
   /** Longest wait for a client to take the next piece. */
   private static final Duration IDLE_MAX = Duration.ofMinutes(1);
 
+  /** The same while the view is wanted. Longer than for a list, as only whole pieces count. */
+  public static final Duration WANTED_IDLE_MAX = Duration.ofSeconds(15);
+
   /** While memory is scarce, a sort gets this fraction of its usual memory. */
   private static final int SORT_DIVISOR_MAX = 8;
 
@@ -274,6 +277,11 @@ public final class SnapshotSender implements AutoCloseable {
    */
   void execute(Runnable task) {
     threads.execute(task);
+  }
+
+  /** Lets each open snapshot keep its view or checkpoint only as long as its client reads. */
+  public void wantViews() {
+    running.forEach(snapshot -> snapshot.limitIdle(WANTED_IDLE_MAX));
   }
 
   /** Called when an open snapshot has ended. */

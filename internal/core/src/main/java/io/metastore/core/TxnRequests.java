@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
+import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -65,7 +65,7 @@ public final class TxnRequests {
    * @param deletes disjoint intervals of deleted keys: the start of each mapped to its end, which
    *     is excluded
    */
-  private record Writes(Set<ByteString> puts, NavigableMap<ByteString, ByteString> deletes) {
+  private record Writes(NavigableSet<ByteString> puts, NavigableMap<ByteString, ByteString> deletes) {
     private static final ByteString AFTER = ByteString.copyFrom(new byte[] {0});
 
     private static final Comparator<ByteString> ORDER =
@@ -75,10 +75,22 @@ public final class TxnRequests {
       Writes writes = new Writes(new TreeSet<>(ORDER), new TreeMap<>(ORDER));
       // Deletes of this level come first, so that nested puts are checked against them.
       ops.stream().filter(RequestOp::hasRequestDeleteRange).forEach(writes::delete);
-      ops.stream().filter(RequestOp::hasRequestTxn).forEach(writes::addNested);
-      ops.stream()
-          .filter(RequestOp::hasRequestPut)
-          .forEach(op -> writes.put(op.getRequestPut().getKey()));
+      for (RequestOp op : ops) {
+        if (op.hasRequestTxn()) {
+          // Only one of its branches runs, so both may put the same key.
+          TxnRequest txn = op.getRequestTxn();
+          Writes nested = of(txn.getSuccessList()).merge(of(txn.getFailureList()));
+          if (writes.forbidsAny(nested.puts())) {
+            throw MetastoreException.of(ErrorCode.DUPLICATE_KEY);
+          }
+          writes = writes.merge(nested);
+        }
+      }
+      for (RequestOp op : ops) {
+        if (op.hasRequestPut()) {
+          writes.put(op.getRequestPut().getKey());
+        }
+      }
       return writes;
     }
 
@@ -119,14 +131,30 @@ public final class TxnRequests {
       return before != null && ORDER.compare(key, before.getValue()) < 0;
     }
 
-    /** Adds a nested transaction. Only one of its branches runs, so both may put the same key. */
-    private void addNested(RequestOp op) {
-      Writes success = of(op.getRequestTxn().getSuccessList());
-      Writes failure = of(op.getRequestTxn().getFailureList());
-      success.puts().forEach(this::put);
-      failure.puts().stream().filter(key -> !success.puts().contains(key)).forEach(this::put);
-      success.deletes().forEach(this::delete);
-      failure.deletes().forEach(this::delete);
+    private int size() {
+      return puts.size() + deletes.size();
+    }
+
+    /**
+     * Adds the smaller of two sets of writes to the larger one, and returns that. Otherwise each
+     * level of a deep transaction would copy all keys below it.
+     */
+    private Writes merge(Writes other) {
+      if (size() < other.size()) {
+        return other.merge(this);
+      }
+      puts.addAll(other.puts());
+      other.deletes().forEach(this::delete);
+      return this;
+    }
+
+    /** Returns true if one of some keys is put or deleted. Goes through the smaller side. */
+    private boolean forbidsAny(NavigableSet<ByteString> keys) {
+      return keys.size() <= size()
+          ? keys.stream().anyMatch(key -> puts.contains(key) || isDeleted(key))
+          : puts.stream().anyMatch(keys::contains)
+              || deletes.entrySet().stream()
+                  .anyMatch(range -> !keys.subSet(range.getKey(), range.getValue()).isEmpty());
     }
 
     private void put(ByteString key) {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import io.metastore.core.TxnRequests;
 import com.google.protobuf.Message;
 import com.sun.management.ThreadMXBean;
 import io.grpc.KnownLength;
@@ -73,6 +75,22 @@ final class DecodingTest {
         json.length,
         () -> assertRefused(ErrorCode.TOO_MANY_OPS, new JsonRequests<>(TXN, json, limits)::next));
     assertEquals(0, messages.bytes());
+  }
+
+  @Test
+  void theCheckOfADeepTransactionDoesNotCopyItsKeysAtEachLevel() throws Throwable {
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    for (int i = 0; i < 1000; i++) {
+      txn.addSuccessBuilder().getRequestPutBuilder().setKey(ByteString.copyFromUtf8("k" + i));
+    }
+    for (int level = 0; level < 200; level++) {
+      TxnRequest inner = txn.build();
+      txn.clear().addSuccessBuilder().setRequestTxn(inner);
+      txn.addSuccessBuilder().getRequestDeleteRangeBuilder().setKey(ByteString.copyFromUtf8("d"));
+    }
+    TxnRequest deep = txn.build();
+    // One copy of the keys takes 40 KB.
+    assertAllocatesAtMost(4 << 20, () -> TxnRequests.check(deep, 2000));
   }
 
   @Test

@@ -18,6 +18,11 @@ import java.util.zip.Inflater;
 final class BlockReader implements AutoCloseable {
   private static final String ADVICE = "; use another backup";
 
+  /** Deflate packs no better than this, so a block cannot claim more memory. */
+  private static final long RATIO_MAX = 1032;
+
+  private static final int SIZE_MAX = Integer.MAX_VALUE - 16;
+
   /** Receiver of records. */
   @FunctionalInterface
   interface Receiver<T> {
@@ -56,7 +61,7 @@ final class BlockReader implements AutoCloseable {
     records = CodedInputStream.newInstance(new byte[0]); // frees the last block before the next one
     offset = next;
     Block fields = Block.decode(read(Block.FIELDS_BYTES));
-    if (fields.size() < 0 || fields.packedSize() < 0) {
+    if (fields.size() < 0 || fields.size() > Math.min(RATIO_MAX * fields.packedSize(), SIZE_MAX)) {
       throw damaged();
     }
     byte[] packed = read(fields.packedSize());

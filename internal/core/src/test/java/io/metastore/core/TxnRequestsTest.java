@@ -76,6 +76,15 @@ final class TxnRequestsTest {
   }
 
   @Test
+  void aNestedTransactionWithMoreKeysThanItsParentIsCheckedToo() {
+    RequestOp many = nested(txn(put("b", ""), put("c", ""), put("d", "")));
+    assertEquals(DUPLICATE, refusal(txn(delete("a", "c"), many)));
+    assertEquals(DUPLICATE, refusal(txn(nested(txn(put("d", ""))), many)));
+    assertEquals(DUPLICATE, refusal(txn(delete("x"), many, put("x", ""))));
+    assertEquals(OK, refusal(txn(delete("a", "b"), nested(txn(put("e", ""))), many)));
+  }
+
+  @Test
   @DisplayName("9: deletes may overlap")
   void deletesMayOverlap() {
     assertEquals(

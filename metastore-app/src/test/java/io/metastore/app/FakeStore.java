@@ -418,6 +418,11 @@ public final class FakeStore implements MetadataStore {
   }
 
   @Override
+  public int txnOpsMax() {
+    return 128;
+  }
+
+  @Override
   public StatusResponse status() {
     return StatusResponse.newBuilder()
         .setHeader(header())

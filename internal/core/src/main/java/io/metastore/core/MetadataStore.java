@@ -231,6 +231,9 @@ public interface MetadataStore {
   /** Returns this member's own state. Needs no leader. */
   StatusResponse status();
 
+  /** Returns the largest number of conditions, or of operations in a branch, of a transaction. */
+  int txnOpsMax();
+
   /** Returns when and by whom keys were changed. Linearizable. */
   CompletableFuture<OriginsResponse> origins(OriginsRequest request, Duration timeout);
 

@@ -406,6 +406,11 @@ public final class ReplicatedStore implements MetadataStore {
   }
 
   @Override
+  public int txnOpsMax() {
+    return parts.settings().txnOpsMax();
+  }
+
+  @Override
   public StatusResponse status() {
     return MemberStatus.of(parts, reads, storageVersion(), lagging.getAsBoolean());
   }

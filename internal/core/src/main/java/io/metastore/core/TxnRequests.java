@@ -65,7 +65,8 @@ public final class TxnRequests {
    * @param deletes disjoint intervals of deleted keys: the start of each mapped to its end, which
    *     is excluded
    */
-  private record Writes(NavigableSet<ByteString> puts, NavigableMap<ByteString, ByteString> deletes) {
+  private record Writes(
+      NavigableSet<ByteString> puts, NavigableMap<ByteString, ByteString> deletes) {
     private static final ByteString AFTER = ByteString.copyFrom(new byte[] {0});
 
     private static final Comparator<ByteString> ORDER =

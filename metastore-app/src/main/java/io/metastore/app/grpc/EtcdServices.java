@@ -114,7 +114,7 @@ public final class EtcdServices implements AutoCloseable {
         new CallResources(
             new IncomingRequests(
                 limits.requestBytesMax(),
-                limits.txnOpsMax(),
+                stores.store().txnOpsMax(),
                 memory.pool(MemoryShare.REQUESTS),
                 memory.pool(MemoryShare.MESSAGES)),
             new UnreadResponses(memory.pool(MemoryShare.UNSENT_REPLIES), later),

@@ -11,12 +11,7 @@ import java.time.Duration;
  * @param requestTimeout longest time for the response to a request, unless its client sets a
  *     shorter one
  * @param requestBytesMax largest request, without the overhead of its encoding
- * @param txnOpsMax largest number of conditions, or of operations in a branch
  * @param memory the member's budget, which has the shares for calls, requests and replies
  */
 public record ServiceLimits(
-    Duration electionTimeout,
-    Duration requestTimeout,
-    int requestBytesMax,
-    int txnOpsMax,
-    MemoryBudget memory) {}
+    Duration electionTimeout, Duration requestTimeout, int requestBytesMax, MemoryBudget memory) {}

@@ -345,11 +345,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
         node::staysLearner,
         () -> followsLeader(node),
         new ServiceLimits(
-            limits.electionTimeout(),
-            limits.requestTimeout(),
-            limits.requestBytesMax(),
-            Integer.MAX_VALUE,
-            memory),
+            limits.electionTimeout(), limits.requestTimeout(), limits.requestBytesMax(), memory),
         timer,
         new CallMetrics(monitoring.registry()),
         monitoring.member().accounts());

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.metastore.core.TxnRequests;
 import com.google.protobuf.Message;
 import com.sun.management.ThreadMXBean;
 import io.grpc.KnownLength;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.memory.MemoryPool;
 import io.metastore.app.gateway.JsonRequests;
+import io.metastore.core.TxnRequests;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.TxnRequest;

@@ -1,6 +1,7 @@
 package io.metastore.app.cli;
 
 import io.metastore.api.AutoCluster;
+import io.metastore.api.file.ShellWords;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.config.value.LogFormat;
 import io.metastore.app.version.Versions;
@@ -70,7 +71,7 @@ final class Banner {
                     .orElse(list(config.member().peerUrls())),
                 config.member().namedDirectory(),
                 config.engine().name(),
-                endpoint,
+                ShellWords.quoted(endpoint.toString()),
                 config.service().auth().rootPasswordFile().isPresent() ? " --user=root" : ""));
     if (alone) {
       out.println("  Warning  " + Diagnosis.ignoredList(config.member().name()).text() + "\n");

@@ -1,5 +1,6 @@
 package io.metastore.app.cli;
 
+import io.metastore.api.file.ShellWords;
 import io.metastore.core.tls.ClientTls;
 import io.metastore.core.tls.TlsException;
 import io.metastore.core.tls.TrialCertificates;
@@ -73,7 +74,9 @@ record DevSecurity(Optional<Tls> tls) {
             files ->
                 "--cacert=%s --cert=%s --key=%s "
                     .formatted(
-                        files.authority(), files.client().certificate(), files.client().key()))
+                        ShellWords.quoted(files.authority().toString()),
+                        ShellWords.quoted(files.client().certificate().toString()),
+                        ShellWords.quoted(files.client().key().toString())))
         .orElse("");
   }
 

@@ -121,7 +121,7 @@ final class RemediesTest {
               + "|snapshot (status|restore|verify|promote))( .*)?");
 
   private static final Pattern REMEDY = Pattern.compile("`metastore ([^`]*)`");
-  private static final Pattern WORD = Pattern.compile("(?:'[^']*'|\\\\'|[^ '])+");
+  private static final Pattern WORD = Pattern.compile("(?:'[^']*'|\\\\.|[^ '])+");
 
   private static Stream<String> leaves(CommandLine command) {
     return command.getSubcommands().isEmpty()
@@ -236,7 +236,7 @@ final class RemediesTest {
     List<String> words =
         WORD.matcher(remedy)
             .results()
-            .map(word -> word.group().replaceAll("'([^']*)'|\\\\(')", "$1$2"))
+            .map(word -> word.group().replaceAll("'([^']*)'|\\\\(.)", "$1$2"))
             .toList();
     server.root(words.getFirst(), words.stream().skip(1).toArray(String[]::new));
   }

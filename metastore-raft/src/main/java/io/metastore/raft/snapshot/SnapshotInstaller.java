@@ -4,6 +4,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.file.FileTrees;
+import io.metastore.api.file.ShellWords;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.storage.StorageEngine;
@@ -242,7 +243,7 @@ public final class SnapshotInstaller {
           provider.name(),
           "this member needs a snapshot of the leader's store, which only the leader's engine can"
               + " read; empty the data directory, and start with --storage="
-              + begun.getOtherEngine());
+              + ShellWords.quoted(begun.getOtherEngine()));
     }
     Download download = new Download(peers, from, begun, new CheckpointFolder(folders.incoming()));
     unfinished.set(download);

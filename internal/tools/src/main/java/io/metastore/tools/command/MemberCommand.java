@@ -2,6 +2,7 @@ package io.metastore.tools.command;
 
 import io.metastore.api.ClusterMember;
 import io.metastore.api.Metastore;
+import io.metastore.api.file.ShellWords;
 import io.metastore.api.net.HostPort;
 import io.metastore.api.net.Urls;
 import io.metastore.tools.ExitCodes;
@@ -84,9 +85,15 @@ final class MemberCommand extends ClientCommand {
                   new OutputRow().with("id", id).with("initial_cluster", initial),
                   "Added the member " + id + ". Start it with these flags:");
           if (!out().isJson()) {
-            out().line("  --name=" + name + " --initial-cluster-state=existing");
-            out().line("  --initial-advertise-peer-urls=" + urls + " --initial-cluster=" + initial);
-            out().line("  --listen-peer-urls=" + listenUrls(added.peerUrls()));
+            out()
+                .line("  " + ShellWords.flag("--name", name) + " --initial-cluster-state=existing");
+            out()
+                .line(
+                    "  "
+                        + ShellWords.flag("--initial-advertise-peer-urls", urls)
+                        + " "
+                        + ShellWords.flag("--initial-cluster", initial));
+            out().line("  " + ShellWords.flag("--listen-peer-urls", listenUrls(added.peerUrls())));
             out().line(furtherSettings(added));
           }
           return 0;

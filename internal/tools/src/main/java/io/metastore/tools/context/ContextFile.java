@@ -3,6 +3,7 @@ package io.metastore.tools.context;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.metastore.api.file.PrivateFiles;
+import io.metastore.api.file.ShellWords;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.SafeText;
 import io.metastore.tools.terminal.StandardStreams;
@@ -80,7 +81,9 @@ public final class ContextFile {
         streams
             .err()
             .println(
-                SafeText.of("metastore: others can read the passwords: chmod 600 " + file.path));
+                SafeText.of(
+                    "metastore: others can read the passwords: chmod 600 "
+                        + ShellWords.quoted(file.path.toString())));
       }
     }
     return file;

@@ -6,6 +6,7 @@ import static io.metastore.tools.health.Finding.Severity.WARNING;
 import static java.util.regex.Matcher.quoteReplacement;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.file.ShellWords;
 import io.metastore.core.message.MemberReport;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.protocol.Diagnosis;
@@ -198,7 +199,7 @@ record MemberFindings(
           "archive not chosen",
           "A restore would not bring back this cluster: it writes a side branch of the archive, or the main line is in doubt",
           "After a restore, this ends when the old cluster has been silent for three archive intervals. Otherwise run `metastore snapshot verify`. If clients use this cluster, stop the other one and run `metastore snapshot promote ARCHIVE %s`. If not, start this one without --archive-dir."
-              .formatted(report.getUnchosenSeries()));
+              .formatted(ShellWords.quoted(report.getUnchosenSeries())));
     } else if (report.getArchive().getFailures() > 0) {
       String cause = "Member {} cannot write to the archive in time, or cannot delete old files";
       String remedy =

@@ -59,7 +59,9 @@ record RivalClusters(
         lines.add(
             "  %s  metastore snapshot promote %s %s"
                 .formatted(
-                    number(cluster), ShellWords.quoted(archive.address()), cluster.last().name()));
+                    number(cluster),
+                    ShellWords.quoted(archive.address()),
+                    ShellWords.quoted(cluster.last().name())));
       }
     }
     return lines;

@@ -40,6 +40,8 @@ final class EndpointsOption implements CheckedOptions {
   private ConnectionPool.Servers servers =
       new ConnectionPool.Servers(List.of(), Optional.empty(), Optional.empty(), List.of());
 
+  private Duration connectMax = CONNECT_MAX;
+
   List<ServerAddress> list() {
     return servers.endpoints();
   }
@@ -49,6 +51,8 @@ final class EndpointsOption implements CheckedOptions {
     try {
       ClusterAccess access = flags.named(checks.streams());
       List<ServerAddress> endpoints = endpoints(access, checks);
+      // It does not limit the measured requests, whose time is the result.
+      connectMax = access.timeout().orElse(CONNECT_MAX);
       boolean secure = endpoints.stream().anyMatch(ServerAddress::secure);
       checks.allow(
           secure || !hasCertificates(access),
@@ -101,6 +105,6 @@ final class EndpointsOption implements CheckedOptions {
 
   /** Connects to the servers in turn. See {@link ConnectionPool#open}. */
   ConnectionPool connect(int connections, int threads) throws IOException, InterruptedException {
-    return ConnectionPool.open(servers, connections, threads, CONNECT_MAX);
+    return ConnectionPool.open(servers, connections, threads, connectMax);
   }
 }

@@ -20,6 +20,7 @@ import io.metastore.raft.options.SystemText;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.command.ClientCommands;
 import io.metastore.tools.command.QuickCommands;
+import io.metastore.tools.context.AccessFlags;
 import io.metastore.tools.operation.MigrateCommand;
 import io.metastore.tools.operation.UpgradeCommand;
 import io.metastore.tools.terminal.CommandFailure;
@@ -37,7 +38,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -49,9 +49,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Command line of {@code metastore}: parsing, error messages and exit codes. */
 public final class CommandLineInterface {
   private static final int HELP_WIDTH = 100;
-  private static final Pattern CONNECTION_FLAG =
-      Pattern.compile(
-          "--(context|endpoints|user|password|password-file|cacert|cert|key|command-timeout)(=.*)?");
 
   /** Commands that leave the flags of the connection to their subcommands. */
   private static final List<String> GROUPS = List.of("snapshot", "upgrade", "bench");
@@ -223,7 +220,7 @@ public final class CommandLineInterface {
    */
   private static boolean pullCommand(List<String> args, int index) {
     int command = index;
-    while (command < args.size() && CONNECTION_FLAG.matcher(args.get(command)).matches()) {
+    while (command < args.size() && AccessFlags.isFlag(args.get(command))) {
       command += args.get(command).contains("=") ? 1 : 2;
     }
     if (command >= args.size() || args.get(command).startsWith("-")) {

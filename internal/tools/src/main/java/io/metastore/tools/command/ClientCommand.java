@@ -69,16 +69,6 @@ abstract class ClientCommand implements Callable<Integer> {
     int run(Metastore store) throws IOException, InterruptedException;
   }
 
-  @Option(
-      names = "--command-timeout",
-      order = 108,
-      scope = ScopeType.INHERIT,
-      paramLabel = "<duration>",
-      description = "Time limit of each request. Default: 7s")
-  final void timeout(@Nullable String value) {
-    access.set("command-timeout", value);
-  }
-
   /** Refuses a command whose subcommand is missing. Commands without subcommands override this. */
   @Override
   public Integer call() throws IOException {

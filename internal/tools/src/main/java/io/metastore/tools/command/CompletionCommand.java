@@ -7,6 +7,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.client.GrpcProvider;
 import io.metastore.protocol.history.KeyTree;
 import io.metastore.tools.ExitCodes;
+import io.metastore.tools.context.AccessFlags;
 import io.metastore.tools.context.ClusterAccess;
 import io.metastore.tools.context.ContextFile;
 import io.metastore.tools.terminal.CommandFailure;
@@ -151,7 +152,7 @@ final class CompletionCommand implements Callable<Integer> {
   /** Moves the command before the flags of the connection, each of which has a value. */
   private static List<String> commandFirst(List<String> words) {
     int command = 0;
-    while (command < words.size() && words.get(command).startsWith("--")) {
+    while (command < words.size() && AccessFlags.isFlag(words.get(command))) {
       command += words.get(command).contains("=") ? 1 : 2;
     }
     List<String> moved = new ArrayList<>(words);
@@ -217,8 +218,7 @@ final class CompletionCommand implements Callable<Integer> {
     top.parseArgs(before.toArray(String[]::new));
     ClusterAccess access = client.access().resolve(streams);
     ConnectOptions options = access.connection(streams);
-    Duration timeout =
-        access.get("command-timeout").isPresent() ? options.requestTimeout() : TIMEOUT;
+    Duration timeout = access.timeout().orElse(TIMEOUT);
     try (Metastore store = new GrpcProvider().connect(options.withRequestTimeout(timeout))) {
       KeyTree page = KeyTree.read(store, Bytes.of(typed), Bytes.EMPTY, 0, KEYS_MAX);
       // Without the mark, a shell would insert what only the first keys have in common.

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** Flags for the cluster and the credentials, with the names of etcdctl, for all commands. */
+/** Flags of the connection, with the names of etcdctl, for all commands that connect. */
 public final class AccessFlags {
   private final Map<String, String> settings = new HashMap<>();
 
@@ -96,6 +96,22 @@ public final class AccessFlags {
       description = "Key of the certificate, as PEM.")
   void key(@Nullable String value) {
     set("key", value);
+  }
+
+  @Option(
+      names = "--command-timeout",
+      order = 108,
+      scope = ScopeType.INHERIT,
+      paramLabel = "<duration>",
+      description = "Time limit of each request. Default: 7s")
+  void timeout(@Nullable String value) {
+    set("command-timeout", value);
+  }
+
+  /** Returns true if an argument is one of these flags, with or without its value. */
+  public static boolean isFlag(String argument) {
+    String name = argument.startsWith("--") ? argument.substring(2).split("=", 2)[0] : "";
+    return name.equals("context") || ClusterAccess.SETTINGS.contains(name);
   }
 
   /** Creates the flags without values; picocli sets them. */

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -157,6 +158,11 @@ public record ClusterAccess(Map<String, String> settings) {
     return Optional.ofNullable(settings.get(name));
   }
 
+  /** Returns the time limit of each request, if it is set. */
+  public Optional<Duration> timeout() {
+    return get("command-timeout").map(text -> DurationText.parse("--command-timeout", text));
+  }
+
   /** Returns true if the password itself is one of the settings. */
   public boolean hasPassword() {
     return settings.containsKey("password");
@@ -207,10 +213,7 @@ public record ClusterAccess(Map<String, String> settings) {
       } else if (authorities.isPresent()) {
         options = options.withTls(TlsSource.trustingPem(authorities.get()));
       }
-      return get("command-timeout")
-          .map(text -> DurationText.parse("--command-timeout", text))
-          .map(options::withRequestTimeout)
-          .orElse(options);
+      return timeout().map(options::withRequestTimeout).orElse(options);
     } catch (IllegalArgumentException e) {
       throw CommandFailure.usage(endpointsFlag + "=" + endpoints + ": " + e.getMessage());
     }

@@ -3,6 +3,7 @@ package io.metastore.tools.operation;
 import io.metastore.api.ConnectOptions;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.context.AccessFlags;
+import io.metastore.tools.context.ClusterAccess;
 import io.metastore.tools.migrate.Migration;
 import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -39,6 +41,9 @@ public final class MigrateCommand implements Callable<Integer> {
   private final StandardStreams streams;
 
   @Spec private CommandSpec spec = CommandSpec.create();
+
+  // As in etcdctl make-mirror, the flags of the connection are those of the source.
+  @Mixin private AccessFlags sourceFlags = new AccessFlags();
 
   @Option(names = "--from", paramLabel = URLS, description = "Client URLs of the source.")
   private @Nullable String from;
@@ -144,12 +149,20 @@ public final class MigrateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (from == null && fromContext == null) {
+    if (from == null && fromContext == null && !sourceFlags.namesCluster()) {
       throw refused("--from is missing: the client URLs of the source, or --from-context");
     }
-    ConnectOptions source =
-        connection(
-            "--from", fromContext, from, fromUser, fromAuthorities, fromCertificate, fromKey);
+    if ((from != null || fromContext != null) && sourceFlags.namesCluster()) {
+      throw refused("--endpoints and --context name the source too: leave them out, or --from");
+    }
+    ClusterAccess sourceAccess =
+        sourceFlags.namesCluster()
+            ? typed("--from", null, fromUser, fromAuthorities, fromCertificate, fromKey)
+                .over(sourceFlags.resolveUnlessNamed(streams))
+            : typed("--from", from, fromUser, fromAuthorities, fromCertificate, fromKey)
+                .over(sourceFlags.typed())
+                .completeNamed(fromContext, streams);
+    ConnectOptions source = sourceAccess.connection("--from", "--from-", streams);
     if (noVerify && verify) {
       throw refused("--verify and --no-verify exclude each other");
     }
@@ -180,9 +193,11 @@ public final class MigrateCommand implements Callable<Integer> {
     if (leaseSeconds < 1) {
       throw refused("--lease-time must be at least 1: " + leaseSeconds);
     }
-    String user = toUser == null && toContext == null ? fromUser : toUser;
     ConnectOptions target =
-        connection("--to", toContext, to, user, toAuthorities, toCertificate, toKey);
+        typed("--to", to, toUser, toAuthorities, toCertificate, toKey)
+            .over(sharedWithTarget(source))
+            .completeNamed(toContext, streams)
+            .connection("--to", "--to-", streams);
     try (Migration migration = Migration.between(source, target, folder, output, output)) {
       if (cutOver) {
         return exitCode(migration.cutOver(!noVerify, Duration.ofSeconds(leaseSeconds)));
@@ -195,16 +210,28 @@ public final class MigrateCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns the options of the connection to the cluster of {@code --from} or {@code --to}. */
-  private ConnectOptions connection(
+  /** Returns the time limit, and by default the user that a flag names for the source. */
+  private ClusterAccess sharedWithTarget(ConnectOptions source) {
+    ClusterAccess typed = sourceFlags.typed();
+    AccessFlags shared = new AccessFlags();
+    shared.set("command-timeout", typed.get("command-timeout").orElse(null));
+    if (toUser == null
+        && toContext == null
+        && (fromUser != null || typed.get("user").isPresent())) {
+      shared.set("user", source.user().orElseThrow().name());
+      shared.set("password", source.user().orElseThrow().password());
+    }
+    return shared.typed();
+  }
+
+  /** Returns the flags that begin with {@code --from} or {@code --to}. */
+  private ClusterAccess typed(
       String flag,
-      @Nullable String context,
       @Nullable String urls,
       @Nullable String user,
       @Nullable String authorities,
       @Nullable String certificate,
-      @Nullable String key)
-      throws IOException {
+      @Nullable String key) {
     if (user != null && user.indexOf(':') < 1) {
       throw refused(flag + "-user needs a name and a password: <name>:<password>");
     }
@@ -215,7 +242,7 @@ public final class MigrateCommand implements Callable<Integer> {
     flags.set("cacert", authorities);
     flags.set("cert", certificate);
     flags.set("key", key);
-    return flags.typed().completeNamed(context, streams).connection(flag, flag + "-", streams);
+    return flags.typed();
   }
 
   private static int exitCode(boolean equal) {

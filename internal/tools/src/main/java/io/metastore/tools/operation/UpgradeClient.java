@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class UpgradeClient {
   /** Longer than a member usually takes to give up, so that its reason arrives. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final ConnectOptions options;
+  private final Duration timeout;
   private final Deque<URI> endpoints;
   private final PrintWriter err;
   // The endpoint that was named last; null before the first answer.
@@ -35,7 +36,8 @@ final class UpgradeClient {
    *
    * @param err gets a line for each endpoint that is passed over, and for the one that answers
    */
-  UpgradeClient(ConnectOptions options, PrintWriter err) {
+  UpgradeClient(ConnectOptions options, Duration timeout, PrintWriter err) {
+    this.timeout = timeout;
     this.options = options;
     this.endpoints = new ArrayDeque<>(options.endpoints());
     this.err = err;
@@ -51,7 +53,7 @@ final class UpgradeClient {
       URI endpoint = endpoints.getFirst();
       try (RemoteMember member = RemoteMember.open(endpoint, options)) {
         member.logIn();
-        UpgradeStatus status = member.call(method, UpgradeRequest.getDefaultInstance(), TIMEOUT);
+        UpgradeStatus status = member.call(method, UpgradeRequest.getDefaultInstance(), timeout);
         if (!endpoint.equals(named)) {
           named = endpoint;
           err.println("Cluster at " + endpoint);

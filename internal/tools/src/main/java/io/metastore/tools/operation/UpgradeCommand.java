@@ -4,6 +4,7 @@ import io.metastore.core.message.UpgradeStatus;
 import io.metastore.protocol.Call;
 import io.metastore.protocol.UpgradeObstacle;
 import io.metastore.tools.context.AccessFlags;
+import io.metastore.tools.context.ClusterAccess;
 import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -97,8 +98,11 @@ public final class UpgradeCommand implements Runnable {
   }
 
   private UpgradeClient client(AccessFlags members) throws IOException {
+    ClusterAccess access = members.resolveUnlessNamed(streams);
     return new UpgradeClient(
-        members.resolveUnlessNamed(streams).connection(streams), spec.commandLine().getErr());
+        access.connection(streams),
+        access.timeout().orElse(UpgradeClient.TIMEOUT),
+        spec.commandLine().getErr());
   }
 
   private static UpgradeStatus unobstructed(UpgradeStatus status) throws IOException {

@@ -60,6 +60,7 @@ module io.metastore.protocol {
       io.metastore.app,
       io.metastore.backup,
       io.metastore.bench,
+      io.metastore.client.plain,
       io.metastore.tools;
   exports io.metastore.protocol.typed to
       io.metastore.app,

@@ -18,6 +18,7 @@ import io.metastore.api.error.RefusedException;
 import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.protocol.Call;
 import io.metastore.protocol.Obstacle;
+import io.metastore.protocol.text.PasswordFlaws;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -113,11 +114,19 @@ public final class RemoteMember implements AutoCloseable {
    */
   public <Q extends Message, R extends Message> R call(
       Call<Q, R> method, Q request, Duration timeout) {
-    return ClientCalls.blockingUnaryCall(
-        channel(),
-        EtcdMethods.of(method, request),
-        CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS),
-        request);
+    try {
+      return ClientCalls.blockingUnaryCall(
+          channel(),
+          EtcdMethods.of(method, request),
+          CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS),
+          request);
+    } catch (StatusRuntimeException e) {
+      if (StatusErrors.code(e.getStatus()) != ErrorCode.AUTH_FAILED || options.user().isEmpty()) {
+        throw e;
+      }
+      String hint = PasswordFlaws.hint(options.user().get().password());
+      throw e.getStatus().withDescription(ErrorCode.AUTH_FAILED.text() + hint).asRuntimeException();
+    }
   }
 
   /** Returns the channel for streams, whose listeners run on the event loop and must not block. */

@@ -10,10 +10,10 @@ import io.metastore.api.error.UnavailableException;
 import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.protocol.Call;
 import io.metastore.protocol.logging.LogLine;
+import io.metastore.protocol.text.PasswordFlaws;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +39,6 @@ final class Session {
   private static final Duration WATCH_PAUSE = Duration.ofSeconds(5);
 
   private static final Logger LOG = LoggerFactory.getLogger(Session.class);
-
-  private static final Set<ErrorCode> WRONG_USER =
-      Set.of(ErrorCode.AUTH_FAILED, ErrorCode.NO_PASSWORD_USER);
 
   private final ClusterConnection connection;
   private final Duration timeout;
@@ -231,8 +228,11 @@ final class Session {
                     TokenLife.half(issued, Instant.now())
                         .ifPresent(wait -> renewal.set(wait, () -> renew(issued)));
                     next.complete(issued);
+                  } else if (code == ErrorCode.AUTH_FAILED) {
+                    String reason = code.text() + PasswordFlaws.hint(own.password());
+                    failLogin(next, MetastoreException.of(code, reason), true);
                   } else {
-                    failLogin(next, failure, WRONG_USER.contains(code));
+                    failLogin(next, failure, code == ErrorCode.NO_PASSWORD_USER);
                   }
                 });
   }

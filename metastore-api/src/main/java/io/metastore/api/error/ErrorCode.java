@@ -268,7 +268,7 @@ public enum ErrorCode {
 
   /** Codes whose message may go on behind the text. */
   private static final List<ErrorCode> DETAILED =
-      List.of(NO_SPACE, NOT_CAPABLE, QUOTA_EXCEEDED, QUOTA_INVALID);
+      List.of(AUTH_FAILED, NO_SPACE, NOT_CAPABLE, QUOTA_EXCEEDED, QUOTA_INVALID);
 
   private final Status status;
   private final String text;

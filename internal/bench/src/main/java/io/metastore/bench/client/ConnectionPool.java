@@ -14,6 +14,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.core.message.AuthenticateResponse;
 import io.metastore.core.tls.ClientTls;
+import io.metastore.protocol.text.PasswordFlaws;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -114,6 +115,9 @@ public final class ConnectionPool implements AutoCloseable {
       byte[] encoded = await(answer, "cannot log in as " + user.name(), deadlineNanos);
       token = AuthenticateResponse.parseFrom(encoded).getToken();
     } catch (IOException e) {
+      if (String.valueOf(e.getMessage()).endsWith(ErrorCode.AUTH_FAILED.text())) {
+        throw new IOException(e.getMessage() + PasswordFlaws.hint(user.password()), e);
+      }
       if (!String.valueOf(e.getMessage()).endsWith(ErrorCode.AUTH_NOT_ENABLED.text())) {
         throw e;
       }

@@ -63,6 +63,15 @@ final class ClusterFailures {
     return failure.getCause() == null ? diagnosis.cause() : diagnosis.text();
   }
 
+  /** Returns the refusal of a call to one endpoint. */
+  static MetastoreException refusal(Status failure) {
+    String text = String.valueOf(failure.getDescription());
+    ErrorCode code = ErrorCode.ofText(text);
+    return code == ErrorCode.OTHER
+        ? MetastoreException.of(code)
+        : MetastoreException.of(code, text);
+  }
+
   static int exitCode(ErrorCode code) {
     return switch (code) {
       case KEY_NOT_FOUND,

@@ -4,7 +4,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.error.ErrorCode;
-import io.metastore.api.error.MetastoreException;
 import io.metastore.client.RemoteMember;
 import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.OverviewRequest;
@@ -45,7 +44,7 @@ final class EventsClient {
       return endpoint + " runs etcd, which has no events: read its log";
     }
     if (ClusterFailures.exitCode(code) == ExitCodes.DENIED) {
-      throw MetastoreException.of(code);
+      throw ClusterFailures.refusal(status);
     }
     return ClusterFailures.at(endpoint, status);
   }

@@ -116,7 +116,7 @@ final class OverviewClient implements AutoCloseable {
       asked.sendPassword();
       return asked.call(ToolCalls.CLUSTER, OverviewRequest.getDefaultInstance(), timeout);
     } catch (StatusRuntimeException e) {
-      throw MetastoreException.of(code(e.getStatus()));
+      throw ClusterFailures.refusal(e.getStatus());
     }
   }
 
@@ -168,7 +168,7 @@ final class OverviewClient implements AutoCloseable {
     for (Map.Entry<URI, Status> failure : failures.entrySet()) {
       Status status = failure.getValue();
       if (isDenied(status)) {
-        return MetastoreException.of(code(status));
+        return ClusterFailures.refusal(status);
       }
       reasons.add(
           isUnknownCall(status)

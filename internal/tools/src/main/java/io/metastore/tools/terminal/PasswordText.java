@@ -1,9 +1,10 @@
 package io.metastore.tools.terminal;
 
 import io.metastore.api.Bytes;
+import io.metastore.protocol.text.PasswordFlaws;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.regex.Pattern;
+import java.util.Optional;
 
 /**
  * Reader of a new password from a file or a pipe, for the server and the commands. The text is one
@@ -13,12 +14,6 @@ import java.util.regex.Pattern;
 public final class PasswordText {
   /** Maximum size of the text. */
   public static final int BYTES_MAX = 4096;
-
-  /** A generated password may have these signs anywhere, but it has no spaces. */
-  private static final Pattern COMMENT = Pattern.compile("^(#|;|//).*\\h|\\h(#|;|//)");
-
-  private static final Pattern QUOTED =
-      Pattern.compile("([\"'`]).*\\1|[\\p{Pi}\\p{Pf}\\u201E].*[\\p{Pi}\\p{Pf}]");
 
   private PasswordText() {}
 
@@ -45,18 +40,9 @@ public final class PasswordText {
     if (text.lines().count() > 1) {
       throw refusal(source, "several lines");
     }
-    if (COMMENT.matcher(text).find()) {
-      throw refusal(source, "what looks like a comment");
-    }
-    if (!text.equals(text.strip())) {
-      throw refusal(source, "a space before or after the password");
-    }
-    if (QUOTED.matcher(text).matches()) {
-      throw refusal(source, "quotation marks around the password");
-    }
-    String invisible = SafeText.invisibleIn(text).orElse(null);
-    if (invisible != null) {
-      throw refusal(source, invisible);
+    Optional<String> flaw = SafeText.invisibleIn(text).or(() -> PasswordFlaws.in(text));
+    if (flaw.isPresent()) {
+      throw refusal(source, flaw.get());
     }
     return text;
   }

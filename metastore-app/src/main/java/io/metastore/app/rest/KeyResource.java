@@ -10,7 +10,6 @@ import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.RequestOp;
-import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.nio.charset.StandardCharsets;
@@ -105,7 +104,12 @@ final class KeyResource {
 
   /** Answers PUT, whose body is the value. */
   static void write(ApiRequest request) {
-    long lease = request.parameters().only("lease").id("lease");
+    Parameters parameters = request.parameters().only("lease", "no_lease");
+    long lease = parameters.id("lease");
+    boolean noLease = parameters.flag("no_lease");
+    if (noLease && lease != 0) {
+      throw ProblemException.invalid("parameters lease and no_lease exclude each other");
+    }
     if (!request.http().header(HttpHeaderNames.CONTENT_ENCODING).isEmpty()) {
       // The encoding would be lost, and readers would get bytes that they cannot use.
       throw new ProblemException(
@@ -124,12 +128,19 @@ final class KeyResource {
             .setLease(lease)
             .build();
     Preconditions conditions = Preconditions.of(request.http());
+    int success = conditions.demandAbsence() ? 201 : 204;
+    if (lease == 0 && !noLease) {
+      request.reply(
+          new LeaseKeepingPut(request, put, conditions)
+              .send()
+              .thenApply(revision -> written(success, revision)));
+      return;
+    }
     if (conditions.isEmpty()) {
       request.answer(
           KVGrpc.getPutMethod(), put, response -> written(204, response.getHeader().getRevision()));
       return;
     }
-    int success = conditions.demandAbsence() ? 201 : 204;
     request.reply(
         changeIf(request, conditions, RequestOp.newBuilder().setRequestPut(put).build())
             .thenApply(response -> written(success, response.getHeader().getRevision())));
@@ -185,27 +196,17 @@ final class KeyResource {
   /** Changes a key if the conditions are met. Otherwise the future fails with status 412. */
   private static CompletableFuture<TxnResponse> changeIf(
       ApiRequest request, Preconditions conditions, RequestOp change) {
-    RangeRequest.Builder present =
-        RangeRequest.newBuilder().setKey(request.name()).setKeysOnly(true);
     return request
-        .call(
-            KVGrpc.getTxnMethod(),
-            TxnRequest.newBuilder()
-                .addAllCompare(conditions.compares(request.name()))
-                .addSuccess(change)
-                .addFailure(RequestOp.newBuilder().setRequestRange(present))
-                .build())
+        .call(KVGrpc.getTxnMethod(), conditions.transaction(request.name(), change).build())
         .thenApply(
             response -> {
-              if (!response.getSucceeded()) {
-                RangeResponse found = response.getResponses(0).getResponseRange();
-                throw unmet(found.getKvsCount() == 0 ? 0 : found.getKvs(0).getModRevision());
-              }
+              conditions.requireMet(response);
               return response;
             });
   }
 
-  private static ProblemException unmet(long modRevision) {
+  /** Returns the refusal for a key that does not meet the conditions. */
+  static ProblemException unmet(long modRevision) {
     int code = Status.Code.FAILED_PRECONDITION.value();
     return new ProblemException(
         modRevision == 0

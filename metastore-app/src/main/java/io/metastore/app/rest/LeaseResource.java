@@ -9,6 +9,7 @@ import io.metastore.core.message.LeaseLeasesRequest;
 import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.LeaseTimeToLiveResponse;
+import io.metastore.protocol.FixedTermGrants;
 import io.metastore.tools.terminal.OutputRow;
 import java.util.Map;
 
@@ -33,16 +34,17 @@ final class LeaseResource {
     return new OutputRow().with("id", ResponseJson.id(id));
   }
 
-  /** Grants a lease. */
+  /** Grants a lease that keeps its age through elections and restarts. */
   static void grant(ApiRequest request) {
     Parameters parameters = request.parameters().only("ttl", "id");
     parameters.require("ttl", "the seconds until the lease ends if nobody renews it");
     request.answer(
         LeaseGrpc.getLeaseGrantMethod(),
-        LeaseGrantRequest.newBuilder()
-            .setTTL(parameters.number("ttl"))
-            .setID(parameters.id("id"))
-            .build(),
+        FixedTermGrants.mark(
+            LeaseGrantRequest.newBuilder()
+                .setTTL(parameters.number("ttl"))
+                .setID(parameters.id("id"))
+                .build()),
         response ->
             lease(201, response.getID(), response.getTTL())
                 .with(Map.of("location", "/leases/" + ResponseJson.id(response.getID()))));

@@ -5,12 +5,17 @@ import io.metastore.app.http.HttpCall;
 import io.metastore.core.message.Compare;
 import io.metastore.core.message.Compare.CompareResult;
 import io.metastore.core.message.Compare.CompareTarget;
+import io.metastore.core.message.RangeResponse;
+import io.metastore.core.message.RequestOp;
+import io.metastore.core.message.TxnRequest;
+import io.metastore.core.message.TxnResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Conditions of a request for one key (RFC 9110, section 13). The tag of a value is its mod
@@ -71,8 +76,30 @@ record Preconditions(Optional<Condition> match, Optional<Condition> noneMatch) {
     return noneMatch.equals(Optional.of(new Condition(true, 0)));
   }
 
-  /** Returns the conditions as those of a transaction. */
-  List<Compare> compares(ByteString key) {
+  /** Returns a transaction that makes a change of a key if the conditions are met. */
+  TxnRequest.Builder transaction(ByteString key, RequestOp change) {
+    TxnRequest.Builder txn =
+        TxnRequest.newBuilder().addAllCompare(compares(key)).addSuccess(change);
+    if (!isEmpty()) {
+      txn.addFailureBuilder().getRequestRangeBuilder().setKey(key).setKeysOnly(true);
+    }
+    return txn;
+  }
+
+  /** Refuses with status 412 if a {@link #transaction} has failed because of these conditions. */
+  void requireMet(TxnResponse response) {
+    if (response.getSucceeded() || isEmpty()) {
+      return;
+    }
+    RangeResponse found = response.getResponses(0).getResponseRange();
+    long modRevision = found.getKvsCount() == 0 ? 0 : found.getKvs(0).getModRevision();
+    if (!Stream.concat(match.stream(), noneMatch.stream())
+        .allMatch(one -> one.holds(modRevision))) {
+      throw KeyResource.unmet(modRevision);
+    }
+  }
+
+  private List<Compare> compares(ByteString key) {
     List<Compare> compares = new ArrayList<>();
     for (Optional<Condition> each : List.of(match, noneMatch)) {
       each.ifPresent(

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.http.HttpReply;
+import io.metastore.core.task.Failures;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.Map;
 
@@ -12,10 +13,21 @@ final class ProblemException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final transient HttpReply reply;
+  private final ErrorCode code;
 
   ProblemException(HttpReply reply) {
+    this(reply, ErrorCode.OTHER);
+  }
+
+  private ProblemException(HttpReply reply, ErrorCode code) {
     super("status " + reply.status(), null, false, false);
     this.reply = reply;
+    this.code = code;
+  }
+
+  /** Returns true if a call has failed with a code of the store. */
+  static boolean has(Throwable failure, ErrorCode code) {
+    return Failures.cause(failure) instanceof ProblemException problem && problem.code == code;
   }
 
   /** Returns the refusal of a request that is wrong, whatever the state of the store. */
@@ -68,7 +80,8 @@ final class ProblemException extends RuntimeException {
     return new ProblemException(
         http == 401
             ? problem.with(Map.of(HttpHeaderNames.WWW_AUTHENTICATE.toString(), "Bearer"))
-            : problem);
+            : problem,
+        error);
   }
 
   /** Returns the refusal with a code of the store. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.api.Bytes;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.Keys;
+import io.metastore.api.Put;
 import io.metastore.api.Range;
 import io.metastore.app.cli.ClientCall.Ended;
 import io.metastore.client.RemoteMember;
@@ -249,5 +250,34 @@ abstract class ClientClusterContract extends ClientKeysContract {
     run("restore /largest --rev " + before).ok();
 
     assertEquals(size, store.get("/largest").orElseThrow().value().size());
+  }
+
+  @Test
+  void anOverwrittenKeyKeepsItsLeaseUnlessAFlagSaysOtherwise() {
+    long lease = store.grantLease(0, Duration.ofHours(1));
+    store.put(Put.of("/kept/a", "0").withLease(lease));
+    Bytes file = Bytes.of("/kept/a: 3\n/kept/new: 3\n");
+
+    run("put /kept/a 1").failed(0, "Kept the lease of 1 key");
+    run("put /kept/a 2 --if-rev " + store.get("/kept/a").orElseThrow().modRevision()).ok();
+    call().input(file).run("import -").failed(0, "Kept the lease of 1 key");
+    assertEquals("3", run("get /kept/a").ok());
+    assertEquals(List.of(Bytes.of("/kept/a")), store.leaseStatus(lease).orElseThrow().keys());
+
+    run("put /kept/a 4 --no-lease").ok();
+    assertEquals(List.of(), store.leaseStatus(lease).orElseThrow().keys());
+    store.put(Put.of("/kept/a", "0").withLease(lease));
+    call().input(file).run("import - --no-lease").ok();
+    assertEquals(List.of(), store.leaseStatus(lease).orElseThrow().keys());
+    store.revokeLease(lease);
+  }
+
+  @Test
+  void theFlagsForANewMemberAreQuoted() {
+    String added =
+        run("member add a`b` --learner --peer-urls http://127.0.0.1:" + FreePorts.next()).ok();
+    run("member remove --yes " + added.replaceFirst("(?s)Added the member (\\w+).*", "$1")).ok();
+    assertTrue(added.contains(" --name='a`b`' "), added);
+    assertTrue(added.matches("(?s).* --initial-cluster='[^']*,a`b`=[^']*'\n.*"), added);
   }
 }

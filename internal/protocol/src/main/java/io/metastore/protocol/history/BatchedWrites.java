@@ -14,9 +14,11 @@ import io.metastore.api.TxnResult;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.LongConsumer;
 
 /**
@@ -37,6 +39,9 @@ public final class BatchedWrites {
   private final TxnCount batches = new TxnCount();
   private final List<Write> batch = new ArrayList<>();
   private final List<Bytes> conflicts = new ArrayList<>();
+  // The keys of the batch that were found on a lease.
+  private final Set<Bytes> leased = new HashSet<>();
+  private long keptLeases;
   private long written;
   private long transactions;
   private long revision;
@@ -48,7 +53,7 @@ public final class BatchedWrites {
    * @param value the new value; empty to delete the key
    * @param expected the revision of the last put that the key must have, 0 if it must be absent;
    *     empty for no condition
-   * @param keepsLease true if the key exists and keeps its lease
+   * @param keepsLease true if the key keeps its lease. With a condition, the key must exist then
    */
   public record Write(Bytes key, Optional<Bytes> value, OptionalLong expected, boolean keepsLease) {
     /** Returns a put without a condition and without a lease. */
@@ -56,12 +61,26 @@ public final class BatchedWrites {
       return new Write(key, Optional.of(value), OptionalLong.empty(), false);
     }
 
-    private Operation operation() {
+    /** Returns a put without a condition, after which the key has the lease that it had, if any. */
+    public static Write keepingAnyLease(Bytes key, Bytes value) {
+      return new Write(key, Optional.of(value), OptionalLong.empty(), true);
+    }
+
+    /** Returns true if the key may be absent. etcd refuses to keep the lease of such a key. */
+    private boolean keepsAnyLease() {
+      return keepsLease && expected.isEmpty();
+    }
+
+    private Operation operation(boolean keepingLease) {
       if (value.isEmpty()) {
         return Delete.of(key);
       }
       Put put = Put.of(key, value.get());
-      return keepsLease ? put.keepingLease() : put;
+      return keepingLease ? put.keepingLease() : put;
+    }
+
+    private Operation operation() {
+      return operation(keepsLease);
     }
   }
 
@@ -145,9 +164,15 @@ public final class BatchedWrites {
     return previousRevision;
   }
 
+  /** Returns the number of written keys that were found on a lease, and have stayed on it. */
+  public long keptLeases() {
+    return keptLeases;
+  }
+
   private void flush() {
     send(List.copyOf(batch));
     batch.clear();
+    leased.clear();
   }
 
   private void send(List<Write> writes) {
@@ -158,9 +183,12 @@ public final class BatchedWrites {
     try {
       result = store.txn(txn(writes));
     } catch (RefusedException e) {
-      boolean tooLarge =
-          e.code() == ErrorCode.TOO_MANY_OPS || e.code() == ErrorCode.REQUEST_TOO_LARGE;
-      if (!tooLarge) {
+      if (e.code() == ErrorCode.PERMISSION_DENIED
+          && writes.stream().allMatch(Write::keepsAnyLease)) {
+        sendWithoutReading(writes);
+        return;
+      }
+      if (!isTooLarge(e)) {
         throw e;
       }
       if (writes.size() == 1) {
@@ -172,9 +200,27 @@ public final class BatchedWrites {
       return;
     }
     if (result.succeeded()) {
+      keptLeases += writes.stream().map(Write::key).filter(leased::contains).count();
       count(writes.size(), result.revision());
     } else {
       send(stillToDo(writes));
+    }
+  }
+
+  private static boolean isTooLarge(RefusedException e) {
+    return e.code() == ErrorCode.TOO_MANY_OPS || e.code() == ErrorCode.REQUEST_TOO_LARGE;
+  }
+
+  /** Sends puts that keep leases for a user who may write, but may not compare. */
+  private void sendWithoutReading(List<Write> writes) {
+    try {
+      List<Operation> puts = writes.stream().map(Write::operation).toList();
+      count(writes.size(), store.txn(Txn.of(List.of(), puts, List.of())).revision());
+    } catch (RefusedException e) {
+      if (e.code() != ErrorCode.KEY_NOT_FOUND && !isTooLarge(e)) {
+        throw e;
+      }
+      writes.forEach(this::sendAlone);
     }
   }
 
@@ -186,12 +232,34 @@ public final class BatchedWrites {
     if (write.expected().isPresent() && stillToDo(List.of(write)).isEmpty()) {
       return;
     }
-    count(
-        1,
-        write.operation() instanceof Put put
-            ? store.put(put).revision()
-            : store.delete(Delete.of(write.key())).revision());
+    try {
+      count(1, execute(write.operation()));
+    } catch (RefusedException e) {
+      // The request to keep a lease is two bytes larger than a plain put.
+      boolean hasNoLease =
+          write.keepsAnyLease()
+              && (e.code() == ErrorCode.KEY_NOT_FOUND
+                  || (isTooLarge(e) && isUnleased(write.key())));
+      if (!hasNoLease) {
+        throw e;
+      }
+      count(1, execute(write.operation(false)));
+    }
     write.expected().ifPresent(expected -> checkOverwritten(write.key(), expected));
+  }
+
+  private long execute(Operation write) {
+    return write instanceof Put put
+        ? store.put(put).revision()
+        : store.delete((Delete) write).revision();
+  }
+
+  private boolean isUnleased(Bytes key) {
+    try {
+      return store.get(key).map(KeyValue::lease).orElse(0L) == 0;
+    } catch (RefusedException mayNotRead) {
+      return false;
+    }
   }
 
   private void checkOverwritten(Bytes key, long expected) {
@@ -215,15 +283,21 @@ public final class BatchedWrites {
     progress.accept(written);
   }
 
-  private static Txn txn(List<Write> writes) {
+  private Txn txn(List<Write> writes) {
     List<Compare> conditions = new ArrayList<>();
+    List<Operation> operations = new ArrayList<>();
     for (Write write : writes) {
-      write
-          .expected()
-          .ifPresent(
-              last -> conditions.add(Compare.modRevision(Keys.one(write.key())).equalTo(last)));
+      Keys key = Keys.one(write.key());
+      write.expected().ifPresent(last -> conditions.add(Compare.modRevision(key).equalTo(last)));
+      if (write.keepsAnyLease()) {
+        boolean found = leased.contains(write.key());
+        conditions.add(found ? Compare.lease(key).notEqualTo(0L) : Compare.lease(key).equalTo(0L));
+        operations.add(write.operation(found));
+      } else {
+        operations.add(write.operation());
+      }
     }
-    return Txn.of(conditions, writes.stream().map(Write::operation).toList(), List.of());
+    return Txn.of(conditions, operations, List.of());
   }
 
   /**
@@ -235,7 +309,14 @@ public final class BatchedWrites {
     for (Write write : writes) {
       Optional<KeyValue> entry = store.get(write.key());
       long last = entry.map(KeyValue::modRevision).orElse(0L);
-      if (entry.map(KeyValue::value).equals(write.value())) {
+      if (write.keepsAnyLease()) {
+        if (entry.map(KeyValue::lease).orElse(0L) == 0) {
+          leased.remove(write.key());
+        } else {
+          leased.add(write.key());
+        }
+        open.add(write);
+      } else if (entry.map(KeyValue::value).equals(write.value())) {
         progress.accept(++written);
       } else if (write.expected().orElse(last) == last) {
         open.add(write);

@@ -65,8 +65,12 @@ final class ImportCommand extends ClientCommand {
       description = "The server's flag of this name, which limits an entry. Default: 1572864")
   private int requestBytesMax = 1_572_864;
 
-  @Option(names = "--leased", description = "Also import keys that had a lease. They never expire.")
+  @Option(
+      names = "--leased",
+      description = "Also import keys that had a lease. New ones never expire.")
   private boolean leased;
+
+  @Mixin private NoLeaseFlag noLease = new NoLeaseFlag();
 
   @Option(
       names = "--base64",
@@ -204,6 +208,7 @@ final class ImportCommand extends ClientCommand {
                 return requireNoValueLost(writes.finish());
               },
               cause -> undo(writes.previousRevision()) + " To finish it, run the import again.");
+      NoLeaseFlag.noteKept(out(), writes);
     }
     out()
         .result(
@@ -221,7 +226,7 @@ final class ImportCommand extends ClientCommand {
   private Write write(KeyFile.Entry entry) {
     return keysOnly
         ? new Write(entry.key(), Optional.of(entry.value()), OptionalLong.of(0), false)
-        : Write.put(entry.key(), entry.value());
+        : noLease.put(entry.key(), entry.value());
   }
 
   private static Written requireNoValueLost(Written written) {

@@ -8,6 +8,7 @@ import io.metastore.api.Put;
 import io.metastore.api.Range;
 import io.metastore.api.Txn;
 import io.metastore.api.TxnResult;
+import io.metastore.protocol.history.BatchedWrites;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.OutputRow;
@@ -44,6 +45,8 @@ final class KeyPutCommand extends ConnectedCommand {
       description = "Attach the key to a new lease that ends after this time.")
   private @Nullable String ttl;
 
+  @Mixin private NoLeaseFlag noLease = new NoLeaseFlag();
+
   @Option(
       names = "--if-rev",
       paramLabel = "<revision>",
@@ -69,13 +72,29 @@ final class KeyPutCommand extends ConnectedCommand {
     if (lease != null && ttl != null) {
       throw CommandFailure.usage("--lease and --ttl exclude each other");
     }
-    Put put = Put.of(syntax.key(key), value());
+    boolean keepsLease = lease == null && ttl == null;
+    if (noLease.isSet() && !keepsLease) {
+      throw CommandFailure.usage("--no-lease excludes --lease and --ttl");
+    }
+    Bytes value = value();
+    Put put = Put.of(syntax.key(key), value);
     if (lease != null) {
       put = put.withLease(Notation.parseId(lease));
     } else if (ttl != null) {
       put = put.withLease(store.grantLease(0, Notation.ttl("--ttl", ttl)));
     }
-    long revision = expected == null ? store.put(put).revision() : putIf(store, put, expected);
+    long revision;
+    if (expected != null) {
+      boolean keeps = keepsLease && !noLease.isSet() && expected != 0;
+      revision = putIf(store, keeps ? put.keepingLease() : put, expected);
+    } else if (keepsLease) {
+      BatchedWrites writes = new BatchedWrites(store, written -> {});
+      writes.add(noLease.put(put.key(), value));
+      revision = writes.finish().revision();
+      NoLeaseFlag.noteKept(out(), writes);
+    } else {
+      revision = store.put(put).revision();
+    }
     out()
         .result(
             new OutputRow().with("revision", revision), "Written in revision " + revision + ".");

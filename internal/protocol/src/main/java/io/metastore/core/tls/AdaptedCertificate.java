@@ -1,5 +1,7 @@
 package io.metastore.core.tls;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.math.BigInteger;
 import java.security.InvalidKeyException;
 import java.security.NoSuchAlgorithmException;
@@ -22,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Certificate as it is handed to the JDK where that is stricter than Go, and so than etcd. It has
- * the original bytes, but shows no key usage and no Netscape certificate type. Immutable.
+ * the original signature. A holder's certificate shows no key usage and no Netscape certificate
+ * type, and an authority's no name constraints. Immutable.
  */
 final class AdaptedCertificate extends X509Certificate {
   private static final long serialVersionUID = 1L;
@@ -30,7 +33,13 @@ final class AdaptedCertificate extends X509Certificate {
   /** Identifiers of the key usage and of the Netscape certificate type. */
   private static final Set<String> HIDDEN = Set.of("2.5.29.15", "2.16.840.1.113730.1.1");
 
+  /** The encoded identifier of name constraints, and an unassigned one, with a byte a character. */
+  private static final String NAME_CONSTRAINTS = "\6\3\125\35\36";
+
+  private static final String UNASSIGNED = "\6\3\125\35\0";
+
   private final X509Certificate read;
+  private final boolean authority;
   private final byte[] encoded;
 
   /**
@@ -40,6 +49,11 @@ final class AdaptedCertificate extends X509Certificate {
    * @param encoded the whole certificate, which this one owns
    */
   AdaptedCertificate(X509Certificate read, byte[] encoded) {
+    this(read, encoded, /* authority= */ false);
+  }
+
+  private AdaptedCertificate(X509Certificate read, byte[] encoded, boolean authority) {
+    this.authority = authority;
     this.read = read;
     this.encoded = encoded;
   }
@@ -55,6 +69,23 @@ final class AdaptedCertificate extends X509Certificate {
     return adapted;
   }
 
+  /**
+   * Returns a chain whose authorities show no name constraints, for a caller that applies {@link
+   * NameConstraints} itself. The JDK parses them from the bytes, so the bytes are changed.
+   */
+  static X509Certificate[] withoutNameConstraints(X509Certificate[] chain)
+      throws CertificateEncodingException {
+    X509Certificate[] adapted = chain.clone();
+    for (int i = 1; i < chain.length; i++) {
+      if (chain[i].getExtensionValue(NameConstraints.EXTENSION) != null) {
+        String bytes = new String(chain[i].getEncoded(), ISO_8859_1);
+        byte[] changed = bytes.replace(NAME_CONSTRAINTS, UNASSIGNED).getBytes(ISO_8859_1);
+        adapted[i] = new AdaptedCertificate(chain[i], changed, /* authority= */ true);
+      }
+    }
+    return adapted;
+  }
+
   @Override
   public byte[] getEncoded() {
     return encoded.clone();
@@ -62,12 +93,12 @@ final class AdaptedCertificate extends X509Certificate {
 
   @Override
   public boolean @Nullable [] getKeyUsage() {
-    return null;
+    return authority ? read.getKeyUsage() : null;
   }
 
   @Override
   public byte @Nullable [] getExtensionValue(String identifier) {
-    return HIDDEN.contains(identifier) ? null : read.getExtensionValue(identifier);
+    return !authority && HIDDEN.contains(identifier) ? null : read.getExtensionValue(identifier);
   }
 
   @Override

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Check of the limits that Go applies to a certificate's authorities, and the JDK does not: the
- * extended key usage of each one, and the names, path length and validity of the trusted one. It
- * follows the JDK's check. One path within all limits is enough, because an authority may have
- * several certificates. For one check, on one thread.
+ * extended key usage of each one, and the path length and validity of the trusted one. It also
+ * applies all {@link NameConstraints}, and follows the JDK's check. One path within all limits is
+ * enough, because an authority may have several certificates. For one check, on one thread.
  */
 final class AuthorityLimits {
   /** Extended key usages. */
@@ -43,12 +43,17 @@ final class AuthorityLimits {
   private final List<X509Certificate> shown;
   private final List<X509Certificate> trusted;
   private final List<Use> uses;
+  private final @Nullable String commonHost;
   private int signatures;
   // Why the last complete path was refused.
   private @Nullable String exceeded;
 
   private AuthorityLimits(
-      List<X509Certificate> shown, List<X509Certificate> trusted, List<Use> uses) {
+      List<X509Certificate> shown,
+      List<X509Certificate> trusted,
+      List<Use> uses,
+      @Nullable String commonHost) {
+    this.commonHost = commonHost;
     this.shown = shown;
     this.trusted = trusted;
     this.uses = uses;
@@ -57,6 +62,7 @@ final class AuthorityLimits {
   /**
    * Returns why a chain is refused, as the end of a sentence about its first certificate.
    *
+   * @param commonHost a common name that is used as a host's name; null for none
    * @param unknown the answer if no path leads to one of the trusted authorities; null to accept
    *     the chain
    */
@@ -64,9 +70,10 @@ final class AuthorityLimits {
       List<X509Certificate> shown,
       List<X509Certificate> trusted,
       List<Use> uses,
+      @Nullable String commonHost,
       @Nullable String unknown)
       throws CertificateException {
-    AuthorityLimits search = new AuthorityLimits(shown, trusted, uses);
+    AuthorityLimits search = new AuthorityLimits(shown, trusted, uses, commonHost);
     if (search.completes(List.of(shown.getFirst()))) {
       return Optional.empty();
     }
@@ -129,7 +136,8 @@ final class AuthorityLimits {
     if (lengthMax >= 0 && below.size() - 1 > lengthMax) {
       return Optional.of("allows only " + lengthMax + " authorities below it");
     }
-    return NameConstraints.forbidden(certificate, below).map(name -> "may not issue for " + name);
+    return NameConstraints.forbidden(certificate, below, commonHost)
+        .map(name -> "may not issue for " + name);
   }
 
   /** Returns true if a certificate has the signature of an authority's key. */

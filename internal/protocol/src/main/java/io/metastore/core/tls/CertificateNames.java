@@ -16,6 +16,7 @@ import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Names that a certificate is valid for. The rules are Go's, and so those of etcd: a host is only
@@ -84,6 +85,17 @@ public final class CertificateNames {
   static boolean namesNoHost(X509Certificate certificate) {
     return StreamSupport.stream(alternativeNames(certificate).spliterator(), false)
         .noneMatch(name -> name.get(0).equals(DNS_NAME) || name.get(0).equals(IP_ADDRESS));
+  }
+
+  /**
+   * Returns the common name of a server, if the JDK may have taken it for the host's name.
+   *
+   * @param host the host that was called; null if it is unknown
+   */
+  static Optional<String> commonHost(X509Certificate server, @Nullable String host) {
+    boolean named =
+        hostNames(server).findAny().isPresent() || (host != null && matches(server, host));
+    return named ? Optional.empty() : commonName(server);
   }
 
   private static Stream<String> hostNames(X509Certificate certificate) {

@@ -15,6 +15,7 @@ import java.util.Optional;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Names for which an authority may issue certificates (RFC 5280, section 4.2.1.10). The JDK's own
@@ -22,7 +23,7 @@ import javax.security.auth.x500.X500Principal;
  * Stateless.
  */
 final class NameConstraints {
-  private static final String EXTENSION = "2.5.29.30";
+  static final String EXTENSION = "2.5.29.30";
   private static final int TAG_NUMBER = 0x1f;
 
   // Tags of the two lists, and of the kinds of names.
@@ -37,8 +38,13 @@ final class NameConstraints {
 
   private NameConstraints() {}
 
-  /** Returns the first name in some certificates that their authority forbids. */
-  static Optional<String> forbidden(X509Certificate authority, List<X509Certificate> below)
+  /**
+   * Returns the first name in some certificates that their authority forbids.
+   *
+   * @param commonHost a common name that is used as a host's name; null for none
+   */
+  static Optional<String> forbidden(
+      X509Certificate authority, List<X509Certificate> below, @Nullable String commonHost)
       throws CertificateException {
     byte[] extension = authority.getExtensionValue(EXTENSION);
     if (extension == null) {
@@ -46,6 +52,9 @@ final class NameConstraints {
     }
     try {
       List<byte[]> lists = Der.parts(Der.content(extension));
+      if (commonHost != null && !allows(lists, HOST, commonHost)) {
+        return Optional.of(commonHost);
+      }
       for (X509Certificate certificate : below) {
         for (List<?> name : names(certificate)) {
           if (name.get(0) instanceof Integer kind
@@ -77,9 +86,7 @@ final class NameConstraints {
     for (byte[] excluded : bases(lists, EXCLUDED, kind)) {
       // A wildcard also stands for an excluded host.
       boolean wildcard =
-          kind == HOST
-              && name.startsWith("*.")
-              && text(excluded).replaceFirst("^[^.]*", "*").equalsIgnoreCase(name);
+          kind == HOST && name.contains("*") && parent(text(excluded)).equals(parent(normal(name)));
       if (wildcard || covers(excluded, kind, name)) {
         return false;
       }
@@ -136,10 +143,19 @@ final class NameConstraints {
 
   /** A domain with a leading dot has only the names below it. */
   private static boolean isInDomain(String host, String domain) {
-    String lower = host.toLowerCase(Locale.ROOT);
+    String lower = normal(host);
     return domain.isEmpty()
         || lower.equals(domain)
         || lower.endsWith(domain.startsWith(".") ? domain : "." + domain);
+  }
+
+  /** A last dot makes no other host. */
+  private static String normal(String host) {
+    return host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
+  }
+
+  private static String parent(String host) {
+    return host.replaceFirst("^[^.]*", "");
   }
 
   /** A network is an address, followed by a mask. */

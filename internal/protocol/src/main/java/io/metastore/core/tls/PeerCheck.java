@@ -69,7 +69,12 @@ final class PeerCheck extends X509ExtendedTrustManager {
       throw new CertificateException(describe(chain[0]) + NOT_TRUSTED + ": all have expired");
     }
     try {
-      check.run(AdaptedCertificate.withoutKeyUsage(chain));
+      X509Certificate[] shown = AdaptedCertificate.withoutKeyUsage(chain);
+      // Only with known authorities does checkLimits find each path, and so apply each constraint.
+      check.run(
+          rules.authorities().isPresent()
+              ? AdaptedCertificate.withoutNameConstraints(shown)
+              : shown);
     } catch (CertificateException e) {
       // The JDK chooses the alert for the other side by the cause.
       throw new CertificateException(
@@ -106,17 +111,20 @@ final class PeerCheck extends X509ExtendedTrustManager {
   private void checkClient(X509Certificate[] chain, JdkCheck check) throws CertificateException {
     check(chain, check);
     checkUse(chain[0]);
-    checkLimits(chain, rules.serversOnly() ? List.of(Use.CLIENT, Use.SERVER) : List.of(Use.CLIENT));
+    checkLimits(
+        chain, rules.serversOnly() ? List.of(Use.CLIENT, Use.SERVER) : List.of(Use.CLIENT), null);
   }
 
-  private void checkLimits(X509Certificate[] chain, List<Use> uses) throws CertificateException {
+  private void checkLimits(X509Certificate[] chain, List<Use> uses, @Nullable String commonHost)
+      throws CertificateException {
     if (rules.verified() == TrustOptions.Verified.NONE) {
       return;
     }
     // A program's own trust manager need not name its authorities.
     String unknown = rules.authorities().isPresent() ? NOT_TRUSTED : null;
     Optional<String> refusal =
-        AuthorityLimits.refusal(List.of(chain), List.of(jdk.getAcceptedIssuers()), uses, unknown);
+        AuthorityLimits.refusal(
+            List.of(chain), List.of(jdk.getAcceptedIssuers()), uses, commonHost, unknown);
     if (refusal.isPresent()) {
       throw new CertificateException(describe(chain[0]) + refusal.get());
     }
@@ -149,7 +157,9 @@ final class PeerCheck extends X509ExtendedTrustManager {
           ServerNames.check(chain[0], host.orElseThrow());
         };
     check(chain, host.isEmpty() ? withHost : withOwnHostCheck);
-    checkLimits(chain, List.of(Use.SERVER));
+    String called = handshake == null ? null : handshake.getPeerHost();
+    checkLimits(
+        chain, List.of(Use.SERVER), CertificateNames.commonHost(chain[0], called).orElse(null));
   }
 
   private void checkSource(X509Certificate own, InetAddress source) throws CertificateException {
@@ -245,8 +255,7 @@ final class PeerCheck extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    check(chain, shown -> jdk.checkServerTrusted(shown, authType));
-    checkLimits(chain, List.of(Use.SERVER));
+    checkServer(chain, authType, null, shown -> jdk.checkServerTrusted(shown, authType));
   }
 
   @Override

@@ -15,6 +15,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
@@ -148,6 +149,8 @@ final class AuthorityLimitsTest {
     "1, 2, db.shop.example, 2, app.shop.example, true",
     "1, 2, db.shop.example, 2, a.db.shop.example, false",
     "1, 2, db.shop.example, 2, *.shop.example, false",
+    "1, 2, db.shop.example, 2, d*.shop.example, false",
+    "1, 2, db.shop.example, 2, db.shop.example., false",
     "0, 2, .shop.example, 2, app.shop.example, true",
     "0, 2, .shop.example, 2, shop.example, false",
     "0, 7, 0a000000ffffff00, 7, 10.0.0.9, true",
@@ -160,7 +163,7 @@ final class AuthorityLimitsTest {
     "0, 4, O=shop, 2, app.example, true",
     "0, 4, O=other, 2, app.example, false"
   })
-  void theNamesOfTheTrustedAuthorityCount(
+  void onlyAlternativeNamesAndSubjectsAreLimitedByEachAuthority(
       int list, int kind, String base, int nameKind, String name, boolean accepted)
       throws Throwable {
     byte[] encoded =
@@ -170,20 +173,54 @@ final class AuthorityLimitsTest {
           case 7 -> Der.value(Der.CONTEXT | kind, hex(base));
           default -> Der.value(Der.CONTEXT | kind, base.getBytes(US_ASCII));
         };
-    byte[] limits =
-        Der.sequence(Der.value(Der.CONTEXT | Der.CONSTRUCTED | list, Der.sequence(encoded)));
-    CertifiedKey root = issue(null, "ca", AUTHORITY, extension("551d1e", limits));
     byte[] own = nameKind == 7 ? InetAddress.getByName(name).getAddress() : name.getBytes(US_ASCII);
     byte[] names = extension("551d11", Der.sequence(Der.value(Der.CONTEXT | nameKind, own)));
-    CertifiedKey app = issue(root, "root", names);
-    PeerCheck check = trusting(RULES, root);
+    CertifiedKey root = issue(null, "ca", AUTHORITY);
+    CertifiedKey team = issue(root, "team", AUTHORITY, nameConstraints(list, encoded));
+    CertifiedKey issuing = issue(team, "issuing", AUTHORITY);
+    CertifiedKey app = issue(issuing, "root", names);
 
-    for (Executable side : List.of(client(check, app), server(check, app))) {
-      if (accepted) {
-        side.execute();
-      } else {
-        assertRefused("may not issue for", side);
+    for (PeerCheck check : List.of(trusting(RULES, root), trusting(RULES, team))) {
+      // The JDK checks a chain in another order by other code.
+      List<Executable> sides =
+          new ArrayList<>(
+              List.of(client(check, app, issuing, team), client(check, app, team, issuing)));
+      if (nameKind == 2) {
+        sides.add(server(check, app, issuing, team));
+      }
+      for (Executable side : sides) {
+        if (accepted) {
+          side.execute();
+        } else {
+          assertRefused("may not issue for", side);
+        }
       }
     }
+  }
+
+  private static byte[] nameConstraints(int list, byte[] name) {
+    byte[] limits =
+        Der.sequence(Der.value(Der.CONTEXT | Der.CONSTRUCTED | list, Der.sequence(name)));
+    return Der.sequence(
+        Der.identifier("551d1e"), hex("0101ff"), Der.value(Der.OCTET_STRING, limits));
+  }
+
+  @Test
+  void aCommonNameIsLimitedOnlyWhereItStandsForAHost() throws Throwable {
+    byte[] domain = Der.value(Der.CONTEXT | 2, "shop.example".getBytes(US_ASCII));
+    CertifiedKey root = issue(null, "ca", AUTHORITY);
+    CertifiedKey team = issue(root, "team", AUTHORITY, nameConstraints(0, domain));
+    CertifiedKey job = issue(team, "backup-job", NO_AUTHORITY);
+
+    for (PeerCheck check : List.of(trusting(RULES, root), trusting(RULES, team))) {
+      client(check, job, team).execute();
+      server(check, issue(team, "db.shop.example", NO_AUTHORITY), team).execute();
+      assertRefused("may not issue for backup-job", server(check, job, team));
+    }
+    CertifiedKey forged =
+        issue(issue(null, "ca", AUTHORITY), "team", AUTHORITY, nameConstraints(0, domain));
+    assertThrows(
+        CertificateException.class,
+        client(trusting(RULES, root), issue(forged, "backup-job", NO_AUTHORITY), forged));
   }
 }

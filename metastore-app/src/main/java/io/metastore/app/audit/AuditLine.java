@@ -11,6 +11,7 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Line of the audit log, whose size is bounded. Belongs to one thread. */
 public final class AuditLine {
@@ -29,7 +30,8 @@ public final class AuditLine {
 
   private final Map<String, Object> fields = new LinkedHashMap<>();
   private final Outcome outcome;
-  private boolean lowPriority;
+  // Null unless the line has a low priority.
+  private @Nullable AuditedCaller caller;
 
   /** Begins a line with the present time, and without a user, an address or a key. */
   public AuditLine(String action, Outcome outcome) {
@@ -45,17 +47,17 @@ public final class AuditLine {
   }
 
   /** Marks a line of a kind that clients can cause in any number. */
-  void lowerPriority() {
-    lowPriority = true;
+  void lowerPriority(AuditedCaller cause) {
+    caller = cause;
   }
 
   boolean hasLowPriority() {
-    return lowPriority;
+    return caller != null;
   }
 
-  /** Returns true for the line of a client's request that had no effect. */
-  boolean isRefusal() {
-    return lowPriority && (outcome == Outcome.DENIED || outcome == Outcome.FAILED);
+  /** Returns the caller of a request that had no effect; null for any other line. */
+  @Nullable AuditedCaller refusedCaller() {
+    return outcome == Outcome.DENIED || outcome == Outcome.FAILED ? caller : null;
   }
 
   byte[] encode() {

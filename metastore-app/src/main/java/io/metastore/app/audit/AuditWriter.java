@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +31,9 @@ public final class AuditWriter implements AuditLog {
   private static final int RESERVED_BYTES = 1 << 20;
   private static final int BATCH_BYTES = 64 << 10;
   private static final Duration CLOSE_MAX = Duration.ofSeconds(1);
+
+  /** Lost lines are reported after this time, even if no other line comes. */
+  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(2);
 
   // An empty array ends the thread.
   private final BlockingQueue<byte[]> queue = new LinkedBlockingQueue<>();
@@ -89,8 +93,9 @@ public final class AuditWriter implements AuditLog {
   public void add(AuditLine line) {
     byte[] bytes = line.encode();
     boolean admitted = !line.hasLowPriority() || freeBytes.availablePermits() > RESERVED_BYTES;
+    AuditedCaller refused = line.refusedCaller();
     if (admitted
-        && (!line.isRefusal() || refusals.tryTake(bytes.length, System.nanoTime()))
+        && (refused == null || refusals.tryTake(refused, bytes.length, System.nanoTime()))
         && freeBytes.tryAcquire(bytes.length)) {
       queue.add(bytes);
     } else {
@@ -103,12 +108,13 @@ public final class AuditWriter implements AuditLog {
       for (boolean open = true; open; ) {
         ByteArrayOutputStream batch = new ByteArrayOutputStream();
         int lines = 0;
-        do {
-          byte[] line = queue.take();
+        byte[] line = queue.poll(REPORT_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+        while (line != null) {
           open = line.length > 0;
           lines += open ? 1 : 0;
           batch.writeBytes(line);
-        } while (open && !queue.isEmpty() && batch.size() < BATCH_BYTES);
+          line = open && batch.size() < BATCH_BYTES ? queue.poll() : null;
+        }
         freeBytes.release(batch.size());
         write(batch, lines);
       }
@@ -120,6 +126,9 @@ public final class AuditWriter implements AuditLog {
     if (gap > 0) {
       batch.writeBytes(
           new AuditLine("LinesLost", AuditLine.Outcome.FAILED).with("count", gap).encode());
+    }
+    if (batch.size() == 0) {
+      return;
     }
     try {
       file.append(batch.toByteArray());

@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param error null after a success
  */
 public record AuditedRequest(
-    String user,
-    String address,
+    AuditedCaller caller,
     String method,
     Message request,
     @Nullable Object response,
@@ -107,9 +106,9 @@ public record AuditedRequest(
   }
 
   private AuditLine line(String action, Message subject) {
-    AuditLine line = new AuditLine(action, outcome).with("user", user).with("address", address);
+    AuditLine line = new AuditLine(action, outcome).with("user", caller.user()).with("address", caller.address());
     if (outcome != Outcome.OK || writes(subject) || subject instanceof LeaseRevokeRequest) {
-      line.lowerPriority();
+      line.lowerPriority(caller);
     }
     switch (subject) {
       case AuthenticateRequest _ -> line.with("action", "Login");

@@ -10,6 +10,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.app.audit.AuditLine.Outcome;
+import io.metastore.app.audit.AuditedCaller;
 import io.metastore.app.audit.AuditedRequest;
 import io.metastore.app.auth.CertificateUser;
 import io.metastore.core.auth.Identity;
@@ -36,6 +37,7 @@ final class CallAudit {
   private final AuditedRequest.@Nullable Restore restore;
   private final @Nullable String claimed; // the name that came with a password
   private volatile String user; // that of the certificate, until the caller is identified
+  private volatile boolean identified;
 
   CallAudit(Callers callers, ServerCall<?, ?> call, Metadata headers, Message request) {
     this.callers = callers;
@@ -58,6 +60,7 @@ final class CallAudit {
   void identified(@Nullable Identity caller) {
     if (caller != null && !caller.user().isEmpty()) {
       user = caller.user();
+      identified = true;
     }
   }
 
@@ -124,7 +127,14 @@ final class CallAudit {
             ? NetUtil.toSocketAddressString(at)
             : "unix";
     String method = String.valueOf(call.getMethodDescriptor().getBareMethodName());
-    new AuditedRequest(user, address, method, request, response, outcome, error)
+    boolean claims = request instanceof AuthenticateRequest || (claimed != null && !identified);
+    var caller = new AuditedCaller(user, address, !claims && callers.isUser(user));
+    new AuditedRequest(caller,
+            method,
+            request,
+            response,
+            outcome,
+            error)
         .addTo(callers.audit(), restore);
   }
 

@@ -349,6 +349,27 @@ final class AuditLogTest {
   }
 
   @Test
+  void floodsOfRefusalsHideNoOtherCallerAndAreCounted() throws Exception {
+    start();
+    post("auth/user/add", "{'name':'noisy','password':'secret'}");
+    post("auth/user/add", "{'name':'other','password':'secret'}");
+    enableAuthentication();
+    for (String[] caller : List.of(login("noisy"), new String[0])) {
+      // Ever shorter lines leave no rest of the budget.
+      for (int length = 1000; length > 0; length /= 4) {
+        for (int i = 0; i < (length == 1000 ? 200 : 10); i++) {
+          server.send("GET", "/kv/" + "%01".repeat(length), caller);
+        }
+      }
+    }
+    awaitLine("'LinesLost'");
+    post("auth/authenticate", "{'name':'root','password':'wrong'}");
+    server.send("DELETE", "/kv/" + "k".repeat(500), login("other"));
+    awaitLine("'user':'other'", "'DeleteRange'", "'denied'");
+    awaitLine("'user':'root'", "'Login'", "'denied'");
+  }
+
+  @Test
   void failedWritesAreCountedAndTheLogRecovers() throws Exception {
     start("audit-log-prefixes=*");
     Files.delete(log());

@@ -19,6 +19,9 @@ import io.metastore.core.message.AuthCommand;
 import io.metastore.core.message.AuthDisableRequest;
 import io.metastore.core.message.AuthUserChangePasswordRequest;
 import io.metastore.core.message.Enrolment;
+import io.metastore.core.message.KeyAnswer;
+import io.metastore.core.message.KeyQuestion;
+import io.metastore.core.message.KeyRequest;
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
@@ -35,11 +38,13 @@ import io.metastore.raft.options.RootPassword;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.options.TuningOptions;
 import io.metastore.raft.transport.Greeting;
+import io.metastore.raft.transport.Keyring;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerAddress;
 import io.metastore.raft.transport.PeerKey;
 import io.metastore.raft.transport.PeerListener;
 import io.metastore.raft.transport.RequestKind;
+import io.metastore.raft.transport.Secret;
 import io.metastore.raft.transport.SerialConnection;
 import io.metastore.testkit.Await;
 import java.io.IOException;
@@ -52,6 +57,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -296,6 +302,103 @@ final class PeerKeyIT {
     }
   }
 
+  /** Opens the port of a stranger that answers each request for the key. */
+  private static PeerListener stranger(int port, LocalPeer end, Keyring.Issuer answers)
+      throws IOException {
+    end.keys().setIssuer(answers);
+    return PeerListener.open(
+        "stranger",
+        List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)),
+        end,
+        (_, _, _) -> CompletableFuture.failedFuture(new IOException("a stranger")));
+  }
+
+  @Test
+  void aNodeWithACredentialTakesNoUnsealedKey() throws Exception {
+    KeyAnswer forged = KeyAnswer.newBuilder().setRequired(true).setKey(Secret.random()).build();
+    try (TestCluster cluster = TestCluster.startForReplicas(temp, 1);
+        PeerListener port =
+            stranger(
+                0,
+                LocalPeer.unsecured(new Greeting(7, 1)),
+                (_, _) -> CompletableFuture.completedFuture(forged.toBuilder()))) {
+      LocalPeer instance = LocalPeer.unsecured(Greeting.STRANGER);
+      instance.keys().setToken("token");
+      LocalPeer server = LocalPeer.unsecured(Greeting.STRANGER);
+      server.keys().setMember(with(cluster.replica("r1"), true, "pw").member(), () -> true);
+      PeerAddress address = PeerAddress.anyMemberAt("127.0.0.1:" + port.address().getPort());
+      for (LocalPeer asker : List.of(instance, server)) {
+        PeerKey key = asker.keys().of(7);
+        assertThrows(
+            IOException.class, () -> asker.keys().fetch().fromDemander(asker, key, address));
+        assertEquals(Optional.empty(), key.held());
+      }
+    }
+  }
+
+  /** Sends a request for the key as it is, and returns the answer. */
+  private static KeyAnswer send(KeyRequest.Builder request, String member) throws IOException {
+    LocalPeer own = LocalPeer.unsecured(Greeting.STRANGER);
+    try (var connection =
+        new SerialConnection(PeerAddress.anyMemberAt(member), own, TIMEOUT, TIMEOUT)) {
+      var question = KeyQuestion.newBuilder().setRequest(request).build();
+      return KeyAnswer.parseFrom(connection.ask(RequestKind.KEY, question.toByteArray()));
+    }
+  }
+
+  @Test
+  void aProcessAtAVotersAddressGetsNoKeyForARequestThatItPassesOn() throws Exception {
+    try (TestCluster cluster = closedCluster(2)) {
+      setPassword(cluster, List.of("n1", "n2"), "pw");
+      MemberOptions n2 = with(rejoining(cluster, "n2"), true, "pw").member();
+      cluster.stop("n2");
+      until("no leader", () -> !cluster.node("n1").consensus().hasLeader());
+      // The process at the address takes what is delivered there, but has no password.
+      LocalPeer thief = LocalPeer.unsecured(Greeting.STRANGER);
+      thief.keys().setMember(n2.withSecurity(new PeerAccess(Optional.empty())), () -> true);
+      thief.routes().advertise(n2.advertisePeerUrls());
+      String n1 = PeerUrls.address(cluster.peerUrl("n1"));
+      Secret hash = new Secret(ByteString.copyFrom(TestPassword.stored("pw")));
+      Keyring.Issuer addsSealedPassword =
+          (request, _) -> {
+            ByteString sealed =
+                hash.seal("credential", request.getNonce(), ByteString.copyFromUtf8("pw"));
+            try {
+              return CompletableFuture.completedFuture(
+                  send(request.toBuilder().setSealedPassword(sealed), n1).toBuilder());
+            } catch (IOException e) {
+              return CompletableFuture.failedFuture(e);
+            }
+          };
+      try (PeerListener relay =
+          stranger(0, LocalPeer.unsecured(new Greeting(7, 1)), addsSealedPassword)) {
+        PeerAddress address = PeerAddress.anyMemberAt("127.0.0.1:" + relay.address().getPort());
+        var none =
+            assertThrows(IOException.class, () -> thief.keys().fetch().from(thief, address, false));
+        assertTrue(none.toString().contains("has sent no peer key"), none::toString);
+      }
+    }
+  }
+
+  @Test
+  void aProcessAtTheAddressOfAnInstanceThatHasMissedTheKeyNeedsTheToken() throws Exception {
+    try (Instances all = new Instances(temp)) {
+      all.start("a", "b", "c");
+      all.awaitMembers(3, 0);
+      long lost = all.node("c").consensus().memberId();
+      all.crash(List.of("c"));
+      until(
+          "a leader",
+          () -> Stream.of("a", "b").anyMatch(name -> all.node(name).consensus().isLeader()));
+      ClusterAuthIT.enable(all.node("a"));
+      until("a required key", () -> key(all.node("a")).isRequired());
+      String a =
+          PeerUrls.address(all.node("a").replication.ratis().localPeer().routes().advertised());
+      KeyAnswer answer = send(KeyRequest.newBuilder().setNonce(Secret.random()).setMember(lost), a);
+      assertFalse(answer.getListen(), answer::toString);
+    }
+  }
+
   @Test
   void theOnlyVoterKeepsTheKeyThatItsReplicaHas() throws Exception {
     try (TestCluster cluster = TestCluster.startForReplicas(temp, 1)) {
@@ -375,7 +478,8 @@ final class PeerKeyIT {
   /** Asks n1 for the key, and expects none. */
   private static void assertGetsNoKey(LocalPeer asker, TestCluster cluster, String reason) {
     PeerAddress n1 = PeerAddress.anyMemberAt(PeerUrls.address(cluster.peerUrl("n1")));
-    IOException none = assertThrows(IOException.class, () -> asker.keys().fetch().from(asker, n1));
+    IOException none =
+        assertThrows(IOException.class, () -> asker.keys().fetch().from(asker, n1, false));
     assertTrue(String.valueOf(none.getMessage()).contains(reason), none::toString);
   }
 

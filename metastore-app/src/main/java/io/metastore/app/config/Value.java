@@ -12,15 +12,15 @@ import io.metastore.app.config.value.Setting;
  */
 record Value(String text, boolean given, String spelled) {
   static Value flag(String name, String text) {
-    return new Value(text, true, "--" + name + "=" + quoted(text));
+    return new Value(text, true, "--" + name + "=" + shown(name, text));
   }
 
   static Value environment(String variable, String text) {
-    return new Value(text, true, variable + "=" + quoted(text));
+    return new Value(text, true, variable + "=" + shown(variable, text));
   }
 
   static Value file(String name, String file, String text) {
-    return new Value(text, true, file + ": " + name + ": " + quoted(text));
+    return new Value(text, true, file + ": " + name + ": " + shown(name, text));
   }
 
   static Value fallback(Setting<?> setting) {
@@ -30,7 +30,7 @@ record Value(String text, boolean given, String spelled) {
 
   /** Returns true if a file has this value under a key. */
   boolean isOfFile(String key) {
-    return spelled.endsWith(": " + key + ": " + quoted(text));
+    return spelled.endsWith(": " + key + ": " + shown(key, text));
   }
 
   /** Returns the value with another text, which is what the operator's spelling stands for. */
@@ -46,6 +46,11 @@ record Value(String text, boolean given, String spelled) {
   /** Returns a refusal that a later answer of DNS may end. */
   ConfigException refuseForNow(String reason) {
     return new ConfigException(spelled + ": " + reason, true);
+  }
+
+  /** Hides the cluster token, which is the credential of automatic membership. */
+  private static String shown(String name, String text) {
+    return name.matches("(?i).*cluster.token") && !text.isBlank() ? "***" : quoted(text);
   }
 
   /** Returns the text in one line, in quotes if it is empty or contains white space. */

@@ -128,9 +128,8 @@ public final class Server implements AutoCloseable {
       OwnActions own = new OwnActions(audit);
       var monitor =
           new MemberMonitor(registry, certificates, own, config.service().log().slowRequests());
-      Node node =
-          nodes.start(
-              options(config, storage, peers, new PeerPassword(rootPassword), monitor.receiver()));
+      var password = new PeerPassword(rootPassword, config.service().auth().bcryptCost());
+      Node node = nodes.start(options(config, storage, peers, password, monitor.receiver()));
       try {
         CertificateNote.update(config, node.consensus().clusterId());
         monitor.observe(node, config.maintenance().quotaBytes());

@@ -68,7 +68,9 @@ class StrayValuesTest {
 
   @Test
   void otherSettingsGetAWarningIfTheCharactersCount() throws Exception {
-    assertEquals(1, warnings("ETCD_INITIAL_CLUSTER_TOKEN", "shop\r").size());
+    List<String> ofToken = warnings("ETCD_INITIAL_CLUSTER_TOKEN", "shop\r");
+    assertEquals(1, ofToken.size());
+    assertTrue(ofToken.getFirst().startsWith("ETCD_INITIAL_CLUSTER_TOKEN=***:"), ofToken::toString);
     assertEquals(1, warnings("ETCD_WAL_DIR", "${DISK}/wal").size());
     assertEquals(List.of(), warnings("ETCD_LOG_OUTPUTS", "stderr,"));
     assertEquals(List.of(), warnings("ETCD_DATA_DIR", folder + "/Ada's data#2"));

@@ -6,7 +6,6 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.InstanceState;
 import io.metastore.core.message.LastEntry;
-import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
@@ -238,7 +237,7 @@ public final class Autopilot {
 
   /** Answers a report or a survey. Does not block. */
   private PeerResponse.Builder answer(InstanceState asker) {
-    return Survey.answer(settings, asker, () -> verdict(asker));
+    return new InstanceToken(settings).answer(asker, this::verdict);
   }
 
   private InstanceState.Builder verdict(InstanceState asker) {
@@ -297,13 +296,15 @@ public final class Autopilot {
   private Optional<InstanceState> report() throws InterruptedException {
     ConsensusStatus status = own.status().get();
     try {
-      InstanceState report = state().setToken(settings.token()).build();
+      InstanceState report = state().build();
       if (status.isLeader()) {
         return Optional.of(verdict(report).build());
       }
-      PeerRequest.Builder request = PeerRequest.newBuilder().setInstance(report);
       Duration timeout = own.options().tuning().electionTimeout();
-      PeerResponse answer = own.peers().ask(status.leaderId(), request, timeout).get();
+      InstanceToken.Callee<ExecutionException> leader =
+          question -> own.peers().ask(status.leaderId(), question, timeout).get();
+      // The leader has proved the peer key, if the cluster has one.
+      PeerResponse answer = new InstanceToken(settings).ask(leader, report, /* trusted= */ true);
       return Optional.of(answer.getInstance()).filter(verdict -> answer.hasInstance());
     } catch (ExecutionException | MetastoreException e) {
       // A leader with a fixed list of members makes no changes, so there is none to wait for.

@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 
 /**
  * The exchanges of a starting instance with the other instances: it takes surveys, answers theirs,
@@ -70,14 +69,15 @@ final class OtherInstances {
     if (kind != RequestKind.QUESTION || !PeerRequest.parseFrom(body).hasInstance()) {
       throw new IOException("it is in no cluster yet");
     }
-    InstanceState asker = PeerRequest.parseFrom(body).getInstance();
-    Supplier<InstanceState.Builder> state =
-        () -> {
-          met.add(asker.getAddress());
-          return founding.exchange(asker).addAllOthers(met);
-        };
-    return CompletableFuture.completedFuture(
-        Survey.answer(settings, asker, state).build().toByteArray());
+    PeerResponse.Builder answer =
+        new InstanceToken(settings)
+            .answer(
+                PeerRequest.parseFrom(body).getInstance(),
+                asker -> {
+                  met.add(asker.getAddress());
+                  return founding.exchange(asker).addAllOthers(met);
+                });
+    return CompletableFuture.completedFuture(answer.build().toByteArray());
   }
 
   /** Asks a member to add this instance. Returns why it has not done so; empty if it has. */
@@ -93,9 +93,10 @@ final class OtherInstances {
     try {
       PeerResponse answer =
           new ClusterProbe(stranger.greeting(new Greeting(member.getCluster(), newId)))
-              .send(
+              .requestJoin(
                   member.getAddress(),
-                  PeerRequest.newBuilder().setEnrol(node),
+                  node.build(),
+                  new InstanceToken(settings).shownAt().contains(member.getAddress()),
                   ClusterProbe.STEP_MAX.multipliedBy(3));
       return answer.getMembersCount() > 0
           ? Optional.empty()

@@ -75,7 +75,7 @@ record StartPolicy(
     if (conflict.isPresent()) {
       return new Decision(Action.REFUSE, conflict.get());
     }
-    if (found.answers().isEmpty() && found.unclear().containsValue(Survey.OTHER_TOKEN)) {
+    if (found.hasOnlyOtherTokens()) {
       return new Decision(
           Action.REFUSE,
           "no instance at the cluster's addresses has the token of this one: " + found.unclear());

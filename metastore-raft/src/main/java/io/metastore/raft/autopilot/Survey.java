@@ -4,7 +4,6 @@ import io.metastore.api.AutoCluster;
 import io.metastore.api.net.HostPort;
 import io.metastore.api.net.Resolver;
 import io.metastore.core.message.InstanceState;
-import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.peerkey.KeyIssuer;
@@ -13,8 +12,6 @@ import io.metastore.raft.transport.PeerAnswers;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -22,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,12 +44,13 @@ record Survey(
       throws InterruptedException {
     List<String> listed = listed(settings);
     ClusterProbe probe = new ClusterProbe(stranger);
-    InstanceState question = own.toBuilder().setToken(settings.token()).build();
+    InstanceToken token = new InstanceToken(settings);
+    List<String> trusted = token.shownAt();
     PeerAnswers<PeerResponse> asked =
         PeerAnswers.gather(
             own.getName() + "/survey",
-            Stream.concat(listed.stream(), hints.stream()).toList(),
-            address -> ask(probe, address, question),
+            Stream.of(listed, hints, trusted).<String>flatMap(Collection::stream).toList(),
+            address -> ask(probe, token, address, own, trusted.contains(address)),
             answer -> answer.getInstance().getOthersList());
     Survey found = new Survey(new TreeMap<>(), new TreeMap<>(), new ArrayList<>(listed));
     if (listed.isEmpty()) {
@@ -80,12 +77,14 @@ record Survey(
         .toList();
   }
 
-  private static PeerResponse ask(ClusterProbe probe, String address, InstanceState own)
-      throws IOException {
+  private static PeerResponse ask(
+      ClusterProbe probe, InstanceToken token, String address, InstanceState own, boolean trusted)
+      throws IOException, InterruptedException {
     try {
       return address.equals(own.getAddress())
           ? PeerResponse.newBuilder().setInstance(own).build()
-          : probe.send(address, PeerRequest.newBuilder().setInstance(own), ClusterProbe.STEP_MAX);
+          : token.ask(
+              question -> probe.send(address, question, ClusterProbe.STEP_MAX), own, trusted);
     } catch (RuntimeException e) {
       // Anything may listen at the address, such as a member with a fixed list.
       throw new IOException(e.getMessage(), e);
@@ -112,13 +111,11 @@ record Survey(
             && isRefusal(failure.getCause()));
   }
 
-  /** Returns the answer to another instance, which gets the state only with the right token. */
-  static PeerResponse.Builder answer(
-      AutoCluster settings, InstanceState asker, Supplier<InstanceState.Builder> state) {
-    byte[] token = settings.token().getBytes(StandardCharsets.UTF_8);
-    return MessageDigest.isEqual(asker.getTokenBytes().toByteArray(), token)
-        ? PeerResponse.newBuilder().setInstance(state.get())
-        : PeerResponse.newBuilder().setRefusal(OTHER_TOKEN);
+  /** Returns true if the instances that were found all have another token. */
+  boolean hasOnlyOtherTokens() {
+    return answers.isEmpty()
+        && unclear.containsValue(OTHER_TOKEN)
+        && !unclear.containsValue(InstanceToken.UNPROVEN);
   }
 
   static boolean hasData(InstanceState instance) {

@@ -6,6 +6,7 @@
  * <pre>
  *   InstanceAddress   chooses the instance's name and peer URL
  *   Survey            asks all instances that can be found
+ *   InstanceToken     seals those questions and their answers
  *   Entrance          gets it an identity, as StartPolicy and Founding decide
  *   ListEntrance      does so for a member with a fixed list
  *   OtherInstances    asks and answers the other instances for the Entrance

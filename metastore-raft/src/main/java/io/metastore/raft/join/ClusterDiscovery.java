@@ -149,7 +149,8 @@ public final class ClusterDiscovery {
             .addAllPeerUrls(
                 options.member().advertisePeerUrls().stream().map(URI::toString).toList())
             .build();
-    PeerResponse answer = probe.requestJoin(address, node, ANSWER_MAX);
+    // The token of a fixed list is no credential.
+    PeerResponse answer = probe.requestJoin(address, node, /* trusted= */ true, ANSWER_MAX);
     // A member that still starts names no versions.
     if (answer.hasSupport()) {
       ClusterVersion.requireRecent("it", answer.getSupport());

@@ -67,9 +67,18 @@ public final class ClusterProbe {
     }
   }
 
-  /** Sends a join request. Blocks. */
-  PeerResponse requestJoin(String address, Enrolment node, Duration timeout) throws IOException {
-    return send(address, PeerRequest.newBuilder().setEnrol(node), timeout);
+  /**
+   * Sends a join request, with a signature in the place of its token. Blocks.
+   *
+   * @param trusted true if a member that knows no signatures may be told the token
+   */
+  public PeerResponse requestJoin(String address, Enrolment node, boolean trusted, Duration timeout)
+      throws IOException {
+    var signed = node.toBuilder().setToken(EnrolmentSignature.of(node, node.getToken()));
+    PeerResponse answer = send(address, PeerRequest.newBuilder().setEnrol(signed), timeout);
+    return trusted && answer.getRefusal().equals(EnrolmentSignature.NOT_UNDERSTOOD)
+        ? send(address, PeerRequest.newBuilder().setEnrol(node), timeout)
+        : answer;
   }
 
   /** Sends a question on a connection of its own. Blocks. */
@@ -110,7 +119,8 @@ public final class ClusterProbe {
             node.getName() + "/joining", sockets, own.greeting(new Greeting(0, id)), none)) {
       // With this greeting the member finds the node even before DNS has its name.
       return new ClusterProbe(own.greeting(new Greeting(cluster, id)))
-          .requestJoin(address, node.toBuilder().setListener(id).build(), timeout);
+          .requestJoin(
+              address, node.toBuilder().setListener(id).build(), /* trusted= */ true, timeout);
     }
   }
 }

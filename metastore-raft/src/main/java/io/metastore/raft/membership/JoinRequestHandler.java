@@ -1,7 +1,6 @@
 package io.metastore.raft.membership;
 
 import static io.metastore.raft.join.ClusterProbe.STEP_MAX;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
@@ -17,13 +16,13 @@ import io.metastore.core.task.TaskScope;
 import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.join.ClusterProbe;
+import io.metastore.raft.join.EnrolmentSignature;
 import io.metastore.raft.options.ClusterEntry;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -104,9 +103,8 @@ final class JoinRequestHandler {
   }
 
   private CompletableFuture<PeerResponse.Builder> begin(PeerRequest request, Semaphore room) {
-    if (!MessageDigest.isEqual(
-        request.getEnrol().getToken().getBytes(UTF_8), options.cluster().token().getBytes(UTF_8))) {
-      return CompletableFuture.completedFuture(refusal("it has another cluster token"));
+    if (!EnrolmentSignature.shows(request.getEnrol(), options.cluster().token())) {
+      return CompletableFuture.completedFuture(refusal(EnrolmentSignature.WRONG));
     }
     if (newMembers.list().table().isEmpty()) {
       return CompletableFuture.completedFuture(unknown("it is in no running cluster yet"));

@@ -1,8 +1,9 @@
 package io.metastore.raft.options;
 
+import java.net.ProtocolException;
 import java.util.Optional;
 
-/** Password of root as a credential on the peer port. Thread-safe; both methods may block. */
+/** Password of root as a credential on the peer port. Thread-safe; the methods may block. */
 public interface RootPassword {
   /** Length of the beginning of a bcrypt hash, which has the version, the cost and the salt. */
   int SALT_BYTES = 29;
@@ -23,6 +24,12 @@ public interface RootPassword {
 
   /** Returns the password in this member's settings; empty if they have no usable one. */
   Optional<String> own();
+
+  /**
+   * Checks the cost in the salt that a peer has sent, which has proved nothing yet. A high cost
+   * would keep this member busy, and a low one would make the password easy to guess.
+   */
+  default void requireUsualCost(byte[] salt) throws ProtocolException {}
 
   /**
    * Returns the bcrypt hash of a password; empty if it cannot be computed.

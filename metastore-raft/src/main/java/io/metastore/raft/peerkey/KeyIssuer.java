@@ -36,7 +36,7 @@ import java.util.function.BooleanSupplier;
  * <ul>
  *   <li>It has a peer certificate, the token of automatic membership, or the password of root.
  *   <li>It listens at the peer URL of a member that has not had the key. That member has never run,
- *       or the node has its data.
+ *       or the node has its data. It is no instance, whose address may have passed to a stranger.
  *   <li>No client needs a credential any more.
  * </ul>
  *
@@ -126,12 +126,9 @@ public final class KeyIssuer implements Keyring.Issuer {
 
   private KeyAnswer.Builder decide(KeyApplicant node, InetAddress host)
       throws InterruptedException {
-    if (own.keys().trustsCertificates()) {
-      return node.give();
-    }
     Optional<KeyAnswer.Builder> forToken = node.giveForToken();
-    if (forToken.isPresent()) {
-      return forToken.get();
+    if (forToken.isPresent() || own.keys().trustsCertificates()) {
+      return forToken.orElseGet(node::give);
     }
     if (node.hasOtherToken()) {
       return KeyAnswer.newBuilder().setRefusal(OTHER_TOKEN);
@@ -141,22 +138,28 @@ public final class KeyIssuer implements Keyring.Issuer {
       return later("it has not caught up with its cluster");
     }
     KeyTable table = KeyTable.read(views);
-    if (table.key().getRequired() && !table.guardsClients() && !guardsClients) {
+    Optional<ByteString> hash = rootHash();
+    boolean offersPassword = hash.isPresent() && node.request().getWantsSalt();
+    if (table.key().getRequired() && !table.guardsClients() && !guardsClients && !offersPassword) {
       return node.give();
     }
-    Optional<ByteString> hash = rootHash();
     if (hash.isPresent() && !node.request().getSealedPassword().isEmpty()) {
       return hasLeader ? check(node, hash.get(), host) : checkVoter(node, hash.get(), host, table);
     }
     Optional<Member> invited =
         table.members().stream()
             .filter(member -> !table.isHolder(member.getID()) && isOf(node, member))
+            .filter(
+                member ->
+                    !node.asksInstance()
+                        || member.getName().isEmpty()
+                        || member.getMetastoreReplica())
             .findFirst();
     if (invited.isPresent() && node.request().getListening()) {
       return deliver(node, invited.get());
     }
     KeyAnswer.Builder answer = KeyAnswer.newBuilder().setListen(invited.isPresent());
-    if (hash.isPresent() && node.request().getWantsSalt()) {
+    if (offersPassword) {
       return answer.setSalt(KeyApplicant.salt(hash.get()));
     }
     return invited.isPresent() ? answer : refusal(NO_CREDENTIAL);
@@ -209,7 +212,15 @@ public final class KeyIssuer implements Keyring.Issuer {
       return KeyAnswer.newBuilder().setListen(true);
     }
     KeyAnswer.Builder checked = check(node, hash, host);
-    return checked.getSealedKey().isEmpty() ? checked : deliver(node, voter.get());
+    try {
+      // The key stays sealed, because the process there may have copied another one's request.
+      if (!checked.getSealedKey().isEmpty()) {
+        node.requireAt(PeerUrls.address(voter.get()));
+      }
+      return checked;
+    } catch (IOException e) {
+      return unreachable(voter.get(), e);
+    }
   }
 
   /** Returns true if a node claims to be a member. Only the delivery shows whether it is. */
@@ -238,10 +249,14 @@ public final class KeyIssuer implements Keyring.Issuer {
       node.deliver(PeerUrls.address(member));
       return KeyAnswer.newBuilder();
     } catch (IOException e) {
-      return later(
-          "it cannot reach this member at its peer URL %s (%s)"
-              .formatted(member.getPeerURLs(0), e.getMessage()));
+      return unreachable(member, e);
     }
+  }
+
+  private static KeyAnswer.Builder unreachable(Member member, IOException e) {
+    return later(
+        "it cannot reach this member at its peer URL %s (%s)"
+            .formatted(member.getPeerURLs(0), e.getMessage()));
   }
 
   /** A member without a leader may not know of a new member, or of a new password. */

@@ -118,6 +118,11 @@ public final class KeyKeeper {
     chore.wake();
   }
 
+  /** Returns true while this member's clients need a password or a certificate. */
+  public boolean guardsClients() {
+    return options.member().security().guardsClients() || views.auth().enabled();
+  }
+
   /** Returns true if clients need a credential, but the peer port does not demand the key yet. */
   public boolean isDue() {
     KeyTable table = KeyTable.read(views);
@@ -213,7 +218,12 @@ public final class KeyKeeper {
       }
       try {
         PeerKey.Held offered =
-            own.keys().fetch().from(own, new PeerAddress(member.getID(), PeerUrls.address(member)));
+            own.keys()
+                .fetch()
+                .from(
+                    own,
+                    new PeerAddress(member.getID(), PeerUrls.address(member)),
+                    /* checked= */ true);
         if (offered.secret().fingerprint().equals(now.key().getFingerprint())) {
           key.adopt(offered);
         }

@@ -58,6 +58,10 @@ final class CallerProof {
     return peer;
   }
 
+  boolean isCertified() {
+    return certified;
+  }
+
   /** Returns true if this member may send requests. That ends if it closes without a proof. */
   boolean isTrusted() {
     return outlastsClosing() || !key.isClosed();

@@ -32,11 +32,14 @@ public record KeyApplicant(KeyRequest request, LocalPeer own, PeerKey.Held key) 
         .map(this::sealed);
   }
 
+  /** Returns true if this member has a token of automatic membership. */
+  public boolean asksInstance() {
+    return own.keys().token().isPresent();
+  }
+
   /** Returns true if the node has another token of automatic membership than this member. */
   public boolean hasOtherToken() {
-    return own.keys().token().isPresent()
-        && !request.getSealedByToken().isEmpty()
-        && giveForToken().isEmpty();
+    return asksInstance() && !request.getSealedByToken().isEmpty() && giveForToken().isEmpty();
   }
 
   /**
@@ -58,11 +61,17 @@ public record KeyApplicant(KeyRequest request, LocalPeer own, PeerKey.Held key) 
 
   /** Sends the key to the process that listens at an address. Blocks. */
   public void deliver(String address) throws IOException {
-    KeyDelivery.Builder delivery =
-        KeyDelivery.newBuilder()
-            .setNonce(request.getNonce())
-            .setKey(key.secret().bytes())
-            .setRequired(key.required());
+    call(
+        address, KeyDelivery.newBuilder().setKey(key.secret().bytes()).setRequired(key.required()));
+  }
+
+  /** Checks that the node listens at an address. Blocks. */
+  public void requireAt(String address) throws IOException {
+    call(address, KeyDelivery.newBuilder());
+  }
+
+  private void call(String address, KeyDelivery.Builder delivery) throws IOException {
+    delivery.setNonce(request.getNonce());
     PeerAddress target = PeerAddress.anyMemberAt(address);
     try (var connection =
         new SerialConnection(target, own.unintroduced(), KeyFetch.STEP_MAX, KeyFetch.STEP_MAX)) {

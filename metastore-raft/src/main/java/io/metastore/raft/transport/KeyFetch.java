@@ -22,10 +22,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Way of the {@link PeerKey} to a member that lacks it. The member shows the token of automatic
- * membership, or has the key delivered to its peer URL, or shows the password of root.
+ * membership or the password of root. Without either, it has the key delivered to its peer URL.
  *
  * <p>No credential is sent in the clear: it encrypts the request and the answer. So only a member
- * that knows the hash of root's password can read the password.
+ * that knows the hash of root's password can read the password. A member with a credential takes no
+ * other key than one that is encrypted with it, unless a certificate or a fingerprint vouches for
+ * that key.
  *
  * <p>Thread-safe. One fetch runs at a time.
  */
@@ -42,6 +44,11 @@ public final class KeyFetch {
 
   /** Time for which a refusal stands, because a check of a password is costly for both ends. */
   private static final Duration REFUSAL_PAUSE = Duration.ofSeconds(2);
+
+  private static final String UNSEALED =
+      "the other side has not proved this member's token of automatic membership, or its password of"
+          + " root. If the cluster has neither, start this member without --auto-cluster and"
+          + " --initial-root-password-file";
 
   private record Refusal(String reason, long nanos) {}
 
@@ -85,7 +92,10 @@ public final class KeyFetch {
     lock();
     try {
       if (!key.isRequired()) {
-        Optional.of(from(own, member)).filter(PeerKey.Held::required).ifPresent(key::adopt);
+        // A closed member knows the fingerprint, and adopts no other key.
+        Optional.of(from(own, member, key.isClosed()))
+            .filter(PeerKey.Held::required)
+            .ifPresent(key::adopt);
       }
     } finally {
       lock.unlock();
@@ -95,9 +105,10 @@ public final class KeyFetch {
   /**
    * Asks a member for its key. Blocks.
    *
+   * @param checked true if the caller compares the key with the cluster's fingerprint
    * @throws ProtocolException if this member has no right to the key
    */
-  public PeerKey.Held from(LocalPeer own, PeerAddress member) throws IOException {
+  public PeerKey.Held from(LocalPeer own, PeerAddress member, boolean checked) throws IOException {
     Refusal last = refusals.get(member.address());
     if (last != null && System.nanoTime() - last.nanos() < REFUSAL_PAUSE.toNanos()) {
       throw new ProtocolException(last.reason());
@@ -105,7 +116,7 @@ public final class KeyFetch {
     ByteString nonce = Secret.random();
     lock();
     try (var connection = new SerialConnection(member, own.unintroduced(), STEP_MAX, ANSWER_MAX)) {
-      return ask(own, connection::exchange, nonce);
+      return ask(own, connection::exchange, nonce, checked || connection.isCertified());
     } catch (ProtocolException e) {
       own.refusals().add(member, e);
       refusals.put(
@@ -117,7 +128,8 @@ public final class KeyFetch {
     }
   }
 
-  private PeerKey.Held ask(LocalPeer own, CallerProof.Exchange member, ByteString nonce)
+  private PeerKey.Held ask(
+      LocalPeer own, CallerProof.Exchange member, ByteString nonce, boolean vouched)
       throws IOException {
     RootPassword root = keys.member().map(m -> m.security().password()).orElse(RootPassword.NONE);
     Optional<String> password = root.own();
@@ -130,15 +142,17 @@ public final class KeyFetch {
     Optional<Secret> credential = keys.token();
     credential.ifPresent(
         token -> request.setSealedByToken(token.seal(CREDENTIAL, nonce, ByteString.EMPTY)));
+    boolean takesUnsealed = vouched || (credential.isEmpty() && password.isEmpty());
     CompletableFuture<KeyDelivery> delivery = new CompletableFuture<>();
     awaited.put(nonce, delivery);
     KeyAnswer answer = ask(member, request);
     byte[] salt = answer.getSalt().toByteArray();
-    if (answer.getListen()) {
+    if (answer.getListen() && takesUnsealed) {
       answer = askListening(own, member, request.clone().setListening(true));
     }
-    boolean given = delivery.isDone() || !answer.getSealedKey().isEmpty();
+    boolean given = (delivery.isDone() && takesUnsealed) || !answer.getSealedKey().isEmpty();
     if (password.isPresent() && salt.length > 0 && !given) {
+      root.requireUsualCost(salt);
       credential = root.hash(password.get(), salt).map(ByteString::copyFrom).map(Secret::new);
       if (credential.isPresent()) {
         ByteString text = ByteString.copyFromUtf8(password.get());
@@ -149,7 +163,7 @@ public final class KeyFetch {
         }
       }
     }
-    if (delivery.isDone()) {
+    if (takesUnsealed && delivery.isDone() && !delivery.join().getKey().isEmpty()) {
       return held(delivery.join().getKey(), delivery.join().getRequired());
     }
     if (!answer.getRefusal().isEmpty()) {
@@ -159,9 +173,12 @@ public final class KeyFetch {
       throw new IOException("the member gives no peer key yet: " + answer.getObstacle());
     }
     ByteString sealed = answer.getSealedKey();
-    return held(
-        credential.flatMap(secret -> secret.open(KEY, nonce, sealed)).orElse(answer.getKey()),
-        answer.getRequired());
+    Optional<ByteString> opened = credential.flatMap(secret -> secret.open(KEY, nonce, sealed));
+    if (opened.isEmpty() && !takesUnsealed) {
+      // No refusal for good, because another member may be able to prove it.
+      throw new IOException(UNSEALED);
+    }
+    return held(opened.orElse(answer.getKey()), answer.getRequired());
   }
 
   private static KeyAnswer ask(CallerProof.Exchange member, KeyRequest.Builder request)

@@ -1,6 +1,5 @@
 package io.metastore.raft.transport;
 
-import com.google.protobuf.ByteString;
 import io.metastore.core.message.KeyAnswer;
 import io.metastore.core.message.KeyRequest;
 import io.metastore.raft.options.MemberOptions;
@@ -51,7 +50,7 @@ public final class Keyring {
 
   /** Makes the token of automatic membership a credential, before the first connection. */
   public void setToken(String text) {
-    token = new Secret(ByteString.copyFromUtf8("token " + text));
+    token = Secret.ofToken(text);
   }
 
   /** Begins to answer requests for the key. */

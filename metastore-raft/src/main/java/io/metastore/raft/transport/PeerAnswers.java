@@ -26,7 +26,7 @@ public record PeerAnswers<T>(Map<String, T> answers, Map<String, IOException> fa
   @FunctionalInterface
   public interface Question<T> {
     /** Asks once. Blocks. */
-    T ask(String address) throws IOException;
+    T ask(String address) throws IOException, InterruptedException;
   }
 
   /** Asks all addresses at once, on threads with the given name. Blocks. */
@@ -50,7 +50,7 @@ public record PeerAnswers<T>(Map<String, T> answers, Map<String, IOException> fa
           next.stream().filter(asked::add).forEach(at -> scope.fork(at, () -> ask(at)));
         }
 
-        void ask(String address) {
+        void ask(String address) throws InterruptedException {
           try {
             T answer = question.ask(address);
             found.answers.put(address, answer);

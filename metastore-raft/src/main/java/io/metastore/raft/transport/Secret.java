@@ -31,6 +31,11 @@ public final class Secret {
     this.bytes = bytes;
   }
 
+  /** Returns the secret of a cluster token. */
+  public static Secret ofToken(String token) {
+    return new Secret(ByteString.copyFromUtf8("token " + token));
+  }
+
   /** Returns bytes that nobody can guess, for a key or a nonce. */
   public static ByteString random() {
     return random(RANDOM_BYTES);
@@ -52,7 +57,8 @@ public final class Secret {
     return sign("fingerprint");
   }
 
-  ByteString sign(String purpose, ByteString... parts) {
+  /** Returns the signature of some parts. */
+  public ByteString sign(String purpose, ByteString... parts) {
     try {
       Mac mac = Mac.getInstance(HMAC);
       mac.init(new SecretKeySpec(bytes.toByteArray(), HMAC));
@@ -68,18 +74,18 @@ public final class Secret {
   }
 
   /** Compares a signature in constant time. */
-  static boolean areEqual(ByteString expected, ByteString found) {
+  public static boolean areEqual(ByteString expected, ByteString found) {
     return MessageDigest.isEqual(expected.toByteArray(), found.toByteArray());
   }
 
   /** Encrypts a text for the exchange that has a nonce. */
-  ByteString seal(String purpose, ByteString nonce, ByteString text) {
+  public ByteString seal(String purpose, ByteString nonce, ByteString text) {
     ByteString iv = random(IV_BYTES);
     return iv.concat(crypt(Cipher.ENCRYPT_MODE, sign(purpose, nonce), iv, text).orElseThrow());
   }
 
   /** Returns the text; empty unless it was sealed with this secret, purpose and nonce. */
-  Optional<ByteString> open(String purpose, ByteString nonce, ByteString sealed) {
+  public Optional<ByteString> open(String purpose, ByteString nonce, ByteString sealed) {
     if (sealed.size() < IV_BYTES + TAG_BITS / Byte.SIZE) {
       return Optional.empty();
     }

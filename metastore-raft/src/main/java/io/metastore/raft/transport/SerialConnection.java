@@ -48,6 +48,11 @@ public final class SerialConnection extends AbstractInterruptibleChannel {
     return connect(patience).peer();
   }
 
+  /** Returns true if the other end has shown a peer certificate that stands for its proof. */
+  boolean isCertified() throws IOException {
+    return connect(Duration.ZERO).isCertified();
+  }
+
   private CallerProof connect(Duration patience) throws IOException {
     CallerProof known = proof;
     if (known == null) {

@@ -1,11 +1,14 @@
 package io.metastore.raft.join;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.core.message.Enrolment;
 import io.metastore.core.message.Member;
+import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.transport.Greeting;
@@ -17,6 +20,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
@@ -62,6 +66,34 @@ class ClusterProbeTest {
       asked.await();
       scope.cancel();
       assertTrue(scope.awaitEnd(TIMEOUT));
+    }
+  }
+
+  @Test
+  void aJoinRequestTellsItsTokenOnlyToATrustedMemberThatNeedsIt() throws Exception {
+    Enrolment node = Enrolment.newBuilder().setName("n2").setToken("secret").build();
+    List<Enrolment> received = new CopyOnWriteArrayList<>();
+    var refusal = PeerResponse.newBuilder().setRefusal("it has another cluster token").build();
+    try (PeerListener previousRelease =
+        PeerListener.open(
+            "test",
+            List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
+            LocalPeer.unsecured(new Greeting(7, 1)),
+            (_, _, question) -> {
+              received.add(PeerRequest.parseFrom(question).getEnrol());
+              return CompletableFuture.completedFuture(refusal.toByteArray());
+            })) {
+      ClusterProbe probe = new ClusterProbe(LocalPeer.unsecured(Greeting.STRANGER));
+      String address = "127.0.0.1:" + previousRelease.address().getPort();
+      assertEquals(refusal, probe.requestJoin(address, node, false, TIMEOUT));
+      Enrolment signed = received.getFirst();
+      assertFalse(received.toString().contains("secret"));
+      assertTrue(EnrolmentSignature.shows(signed, "secret"));
+      assertFalse(EnrolmentSignature.shows(signed, "other"));
+      assertFalse(EnrolmentSignature.shows(signed.toBuilder().setName("n3").build(), "secret"));
+
+      assertEquals(refusal, probe.requestJoin(address, node, true, TIMEOUT));
+      assertEquals(List.of(signed, signed, node), received);
     }
   }
 

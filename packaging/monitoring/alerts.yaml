@@ -140,6 +140,7 @@ groups:
           summary: The store of {{ $labels.instance }} takes {{ $value | humanizePercentage }} of its quota.
           runbook_url: docs/monitoring.md#disk-running-full
 
+      # While clients need a credential, the metrics name no prefix.
       - alert: MetastorePrefixRunningFull
         expr: |
           max by (job, namespace, prefix) (
@@ -153,7 +154,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The prefix {{ $labels.prefix }} of {{ $labels.job }} uses {{ $value | humanizePercentage }} of its quota.
+          summary: The {{ with $labels.prefix }}prefix {{ . }}{{ else }}fullest prefix{{ end }} of {{ $labels.job }} uses {{ $value | humanizePercentage }} of its quota.
           runbook_url: docs/monitoring.md#prefix-running-full
 
   - name: metastore-data

@@ -191,6 +191,8 @@ tests:
       - {series: 'metastore_quota_used_bytes{job="a", instance="n1", prefix="/many/"}', values: 5000x20}
       - {series: 'metastore_quota_used_keys{job="a", instance="n1", prefix="/many/"}', values: 8x9 10x10}
       - {series: 'metastore_quota_limit_keys{job="a", instance="n1", prefix="/many/"}', values: 10x20}
+      - {series: 'metastore_quota_used_bytes{job="guarded", instance="n1"}', values: 80x9 85x10}
+      - {series: 'metastore_quota_limit_bytes{job="guarded", instance="n1"}', values: 100x20}
       - {series: 'metastore_quota_used_bytes{job="a", instance="r1", prefix="/stale/"}', values: 99x20}
       - {series: 'metastore_quota_limit_bytes{job="a", instance="r1", prefix="/stale/"}', values: 100x20}
       - {series: 'metastore_server_is_replica{job="a", instance="r1"}', values: 1x20}
@@ -206,6 +208,10 @@ tests:
           - exp_labels: {severity: warning, job: a, prefix: /many/}
             exp_annotations:
               summary: The prefix /many/ of a uses 100% of its quota.
+              runbook_url: docs/monitoring.md#prefix-running-full
+          - exp_labels: {severity: warning, job: guarded}
+            exp_annotations:
+              summary: The fullest prefix of guarded uses 85% of its quota.
               runbook_url: docs/monitoring.md#prefix-running-full
 
   - name: a difference is reported for an hour, also one from before the first scrape

@@ -106,7 +106,10 @@ public record AuditedRequest(
   }
 
   private AuditLine line(String action, Message subject) {
-    AuditLine line = new AuditLine(action, outcome).with("user", caller.user()).with("address", caller.address());
+    AuditLine line =
+        new AuditLine(action, outcome)
+            .with("user", caller.user())
+            .with("address", caller.address());
     if (outcome != Outcome.OK || writes(subject) || subject instanceof LeaseRevokeRequest) {
       line.lowerPriority(caller);
     }

@@ -129,12 +129,7 @@ final class CallAudit {
     String method = String.valueOf(call.getMethodDescriptor().getBareMethodName());
     boolean claims = request instanceof AuthenticateRequest || (claimed != null && !identified);
     var caller = new AuditedCaller(user, address, !claims && callers.isUser(user));
-    new AuditedRequest(caller,
-            method,
-            request,
-            response,
-            outcome,
-            error)
+    new AuditedRequest(caller, method, request, response, outcome, error)
         .addTo(callers.audit(), restore);
   }
 

@@ -12,6 +12,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -29,8 +30,12 @@ public final class NodeGauges {
     this.node = node;
   }
 
-  /** Registers the metrics of a node. */
-  public static void register(PrometheusRegistry registry, Node node) {
+  /**
+   * Registers the metrics of a node.
+   *
+   * @param certified true if clients need a certificate, which a reader of metrics may lack
+   */
+  public static void register(PrometheusRegistry registry, Node node, boolean certified) {
     NodeGauges gauges = new NodeGauges(registry, node);
     gauges.consensus();
     gauges.replica();
@@ -41,7 +46,8 @@ public final class NodeGauges {
     gauges.backlogs();
     gauges.identity();
     gauges.clusterVersion();
-    registry.register(new QuotaGauges(node.report()::quotas));
+    BooleanSupplier secret = () -> certified || node.auth().state().enabled();
+    registry.register(new QuotaGauges(node.report()::quotas, secret));
   }
 
   private void consensus() {

@@ -55,8 +55,13 @@ public final class EmbeddedFrontEnd implements FrontEndProvider {
   @Override
   public NodeMonitor monitor() {
     PrometheusRegistry registry = new PrometheusRegistry();
+    // An embedded member has its metrics on the port of its clients, behind the same certificates.
     return new MemberMonitor(
-        registry, new CertificateGauge(registry), NodeMetrics.NONE, SlowRequestLimits.DEFAULTS);
+        registry,
+        new CertificateGauge(registry),
+        NodeMetrics.NONE,
+        SlowRequestLimits.DEFAULTS,
+        /* certified= */ false);
   }
 
   @Override

@@ -34,15 +34,22 @@ final class MemberMonitor implements NodeMonitor {
   private final CertificateGauge certificates;
   private final ServerMetrics receiver;
   private final SlowRequestLimits slowRequests;
+  private final boolean certified;
   // Set once, when the node has started.
   private volatile @Nullable Observed observed;
 
-  /** Creates the monitor. The audit log gets the actions that no client has requested. */
+  /**
+   * Creates the monitor. The audit log gets the actions that no client has requested.
+   *
+   * @param certified true if clients need a certificate, which a reader of metrics may lack
+   */
   MemberMonitor(
       PrometheusRegistry registry,
       CertificateGauge certificates,
       NodeMetrics audit,
-      SlowRequestLimits slowRequests) {
+      SlowRequestLimits slowRequests,
+      boolean certified) {
+    this.certified = certified;
     this.registry = registry;
     this.certificates = certificates;
     this.slowRequests = slowRequests;
@@ -71,7 +78,7 @@ final class MemberMonitor implements NodeMonitor {
   private PrometheusRegistry addGauges(Node node, long quotaBytes) {
     receiver.quota(quotaBytes, () -> node.storageSizes().totalBytes());
     certificates.add("peers", node::peerCertificates, node::authorityExpiries);
-    NodeGauges.register(registry, node);
+    NodeGauges.register(registry, node, certified);
     return registry;
   }
 

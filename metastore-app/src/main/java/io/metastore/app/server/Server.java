@@ -126,8 +126,7 @@ public final class Server implements AutoCloseable {
       ProcessGauges process = new ProcessGauges(registry);
       ProcessGauges.registerJvm(registry);
       OwnActions own = new OwnActions(audit);
-      var monitor =
-          new MemberMonitor(registry, certificates, own, config.service().log().slowRequests());
+      MemberMonitor monitor = monitor(config, registry, certificates, own);
       var password = new PeerPassword(rootPassword, config.service().auth().bcryptCost());
       Node node = nodes.start(options(config, storage, peers, password, monitor.receiver()));
       try {
@@ -283,6 +282,16 @@ public final class Server implements AutoCloseable {
         .addKeyValue("data-dir", config.member().namedDirectory())
         .addKeyValue("storage", config.engine().name())
         .log(event);
+  }
+
+  private static MemberMonitor monitor(
+      ServerConfig config,
+      PrometheusRegistry registry,
+      CertificateGauge certificates,
+      OwnActions own) {
+    boolean certified = config.service().tls().clients().demandsCertificates();
+    return new MemberMonitor(
+        registry, certificates, own, config.service().log().slowRequests(), certified);
   }
 
   private static NodeOptions options(

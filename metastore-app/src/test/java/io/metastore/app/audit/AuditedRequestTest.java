@@ -31,7 +31,8 @@ final class AuditedRequestTest {
       txn.addSuccessBuilder().getRequestPutBuilder().setKey(ByteString.copyFromUtf8("k" + i));
     }
     Log log = new Log(List.of(ByteString.EMPTY), new ArrayList<>());
-    new AuditedRequest(new AuditedCaller("", "", false), "Txn", txn.build(), null, outcome, null).addTo(log, restore);
+    new AuditedRequest(new AuditedCaller("", "", false), "Txn", txn.build(), null, outcome, null)
+        .addTo(log, restore);
     return log.lines();
   }
 

@@ -13,7 +13,8 @@ final class RefusalBudgetTest {
   private static final int FLOOD = 20_000;
 
   /** Returns the number of admitted lines. */
-  private static int send(RefusalBudget budget, int lines, IntFunction<AuditedCaller> caller, long nanos) {
+  private static int send(
+      RefusalBudget budget, int lines, IntFunction<AuditedCaller> caller, long nanos) {
     int admitted = 0;
     for (int i = 0; i < lines; i++) {
       admitted += budget.tryTake(caller.apply(i), LINE_BYTES, nanos) ? 1 : 0;
@@ -44,7 +45,8 @@ final class RefusalBudgetTest {
     for (IntFunction<AuditedCaller> flood : floods) {
       RefusalBudget budget = new RefusalBudget(0);
       assertTrue(send(budget, FLOOD, flood, 0) < FLOOD);
-      for (AuditedCaller other : List.of(new AuditedCaller("root", "a", false), new AuditedCaller("root", "b", true))) {
+      for (AuditedCaller other :
+          List.of(new AuditedCaller("root", "a", false), new AuditedCaller("root", "b", true))) {
         assertEquals(100, send(budget, 100, _ -> other, 0), other + " beside " + flood.apply(0));
       }
     }

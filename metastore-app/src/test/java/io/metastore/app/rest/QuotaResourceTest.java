@@ -77,6 +77,39 @@ final class QuotaResourceTest {
   }
 
   @Test
+  void strangersLearnNoPrefixAndNoExactSize(@TempDir Path data) throws Exception {
+    try (RestServer guarded = new RestServer(data, Map.of("bcrypt-cost", List.of("4")))) {
+      expect(200, "", guarded.send("POST", "/quotas/acme/?bytes=2000"));
+      expect(200, "", guarded.send("POST", "/quotas/acme-idle/?bytes=1MiB&keys=4"));
+      expect(204, "", guarded.sendText("PUT", "/kv/acme/k", "x".repeat(1679)));
+      expect(200, "used_bytes{prefix='acme/'} 1717.0", guarded.send("GET", "/metrics"));
+      String root = "{\"name\":\"root\",\"password\":\"secret\"}";
+      expect(200, "", guarded.sendText("POST", "/v3/auth/user/add", root));
+      expect(
+          200,
+          "",
+          guarded.sendText("POST", "/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}"));
+      expect(200, "", guarded.sendText("POST", "/v3/auth/enable", "{}"));
+
+      assertEquals(
+          List.of("limit_bytes 2000.0", "limit_keys 4.0", "used_bytes 1700.0", "used_keys 0.0"),
+          guarded
+              .send("GET", "/metrics")
+              .text()
+              .lines()
+              .filter(line -> line.startsWith("metastore_quota_"))
+              .map(line -> line.substring("metastore_quota_".length()))
+              .toList());
+      for (String page :
+          "metrics debug/vars health?explain=true readyz?verbose livez?verbose version cluster events quotas"
+              .split(" ", -1)) {
+        assertFalse(guarded.send("GET", "/" + page).text().contains("acme"), page);
+      }
+      assertFalse(guarded.sendText("POST", "/v3/maintenance/status", "{}").text().contains("acme"));
+    }
+  }
+
+  @Test
   void changesAreInTheAuditLog() throws Exception {
     expect(200, "", server.send("POST", "/quotas/seen/?bytes=1MiB&keys=7"));
     expect(200, "", server.send("GET", "/quotas"));

@@ -118,11 +118,6 @@ public final class KeyKeeper {
     chore.wake();
   }
 
-  /** Returns true while this member's clients need a password or a certificate. */
-  public boolean guardsClients() {
-    return options.member().security().guardsClients() || views.auth().enabled();
-  }
-
   /** Returns true if clients need a credential, but the peer port does not demand the key yet. */
   public boolean isDue() {
     KeyTable table = KeyTable.read(views);

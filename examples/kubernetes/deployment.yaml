@@ -61,9 +61,9 @@ spec:
       labels:
         app: shop
     spec:
-      # Spring waits up to 30 seconds for requests. The handover of a vote then takes up to 20.
-      # The last pods also complete the archive. Allow more time if the first upload of the store takes long.
-      terminationGracePeriodSeconds: 60
+      # A stop usually takes seconds. But the last pods stay until the archive has every write, for up to ten minutes.
+      # Before that, Spring waits for its requests and jobs. A pod that is killed earlier takes writes with it.
+      terminationGracePeriodSeconds: 720
       # Prefers a node of its own for each pod. DoNotSchedule would insist, and could block a rollout.
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
@@ -132,6 +132,8 @@ spec:
               port: 8080
             timeoutSeconds: 5
             failureThreshold: 6
+            # The container starts again on the same disk, so it need not complete the archive.
+            terminationGracePeriodSeconds: 60
           readinessProbe:
             httpGet:
               path: /actuator/health/readiness

@@ -10,6 +10,7 @@ x-member: &member
   tmpfs: [/tmp]
   cap_drop: [ALL]
   mem_limit: 512m
+  # Enough for a fixed list of members. With archive-restore, a stop needs up to 720s.
   stop_grace_period: 15s
   environment:
     METASTORE_LISTEN_PEER_URLS: http://0.0.0.0:2380

@@ -26,6 +26,8 @@ spec:
       {{- end }}
     spec:
       {{- include "metastore.pod" . | nindent 6 }}
+      # With a fixed list of members, a stop ends within 9 seconds.
+      terminationGracePeriodSeconds: 30
       {{- with .Values.serviceAccountName }}
       serviceAccountName: {{ quote . }}
       {{- end }}

@@ -28,7 +28,7 @@ final class ProcessEnd implements Supervisor.Host<Server> {
    * Longest time from the signal to the end. A stop takes about 2 s, on a busy machine longer.
    * Service managers kill a process after 10 s or more.
    */
-  private static final Duration STOP_TIME_MAX = Duration.ofSeconds(9);
+  static final Duration STOP_TIME_MAX = Duration.ofSeconds(9);
 
   private static final int STOP_STEPS = 18;
 

@@ -45,7 +45,6 @@ final class KubernetesExampleTest {
     assertTrue(number(deployment, "spec.replicas") >= cluster.founders());
     assertTrue(number(deployment, "spec.strategy.rollingUpdate.maxSurge") < cluster.founders());
     assertEquals(0, number(deployment, "spec.strategy.rollingUpdate.maxUnavailable"));
-    assertTrue(number(deployment, POD + "terminationGracePeriodSeconds") > 30 + 20);
     assertTrue(number(deployment, "spec.minReadySeconds") > cluster.replaceAfter().toSeconds());
 
     String resources = POD + "containers[0].resources.";

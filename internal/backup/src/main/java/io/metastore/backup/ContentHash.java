@@ -55,7 +55,7 @@ public final class ContentHash implements BackupSink {
     next.version(version);
   }
 
-  /** Origins are in no hash, because etcd's format lacks them. */
+  /** Origins are in no hash, because a backup may lack them. */
   @Override
   public void origin(OriginRecord origin) throws IOException {
     next.origin(origin);

@@ -34,7 +34,7 @@ final class GracePeriodsTest {
   private static final String POD = "(?m)^ {6}terminationGracePeriodSeconds: (\\d+)$";
 
   /** The first group of the pattern is the time that the file gives a stop, in seconds. */
-  private record Grace(String file, String pattern, Duration needed) {}
+  record Grace(String file, String pattern, Duration needed) {}
 
   private static final List<Grace> GRACES =
       List.of(
@@ -48,7 +48,8 @@ final class GracePeriodsTest {
           new Grace("docs/server.md", "grace period of (\\d+) s", SEALING));
 
   private static final Pattern RUNS_A_MEMBER =
-      Pattern.compile("(?m)^(kind: (Deployment|StatefulSet|DaemonSet)|ExecStart=.+| +restart: .+)$");
+      Pattern.compile(
+          "(?m)^(kind: (Deployment|StatefulSet|DaemonSet)|ExecStart=.+| +restart: .+)$");
 
   @ParameterizedTest
   @FieldSource("GRACES")
@@ -60,7 +61,8 @@ final class GracePeriodsTest {
 
   @Test
   void theShortGracePeriodsBelongToFixedListsOfMembers() throws IOException {
-    assertTrue(read("packaging/helm/metastore/templates/_flags.tpl").contains("\ninitial-cluster:"));
+    assertTrue(
+        read("packaging/helm/metastore/templates/_flags.tpl").contains("\ninitial-cluster:"));
     assertTrue(read("packaging/image/compose.yaml").contains(" METASTORE_INITIAL_CLUSTER:"));
   }
 

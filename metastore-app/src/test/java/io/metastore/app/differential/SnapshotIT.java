@@ -7,7 +7,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.metastore.app.Command;
 import io.metastore.backup.BackupSink;
+import io.metastore.backup.etcd.EtcdDirectory;
 import io.metastore.backup.etcd.EtcdFile;
+import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
 import io.metastore.core.message.CompactionRequest;
@@ -215,6 +217,9 @@ final class SnapshotIT {
       etcdctl(node.port(), "user", "grant-role", "root", "root");
       etcdctl(node.port(), "role", "add", "reader");
       etcdctl(node.port(), "role", "grant-permission", "reader", "read", "a", "b");
+      String endpoint = "--endpoints=127.0.0.1:" + node.port();
+      metastore("role", "allow", "reader", "snapshot", endpoint);
+      metastore("quota", "set", "/team/", "--keys=5", endpoint);
       String role = etcdctl(node.port(), "role", "get", "reader");
       etcdctl(node.port(), "auth", "enable");
       etcdctl(node.port(), "--user=root:secret", "snapshot", "save", ourFile);
@@ -235,6 +240,12 @@ final class SnapshotIT {
           "--name=etcd",
           "--initial-cluster=etcd=http://127.0.0.1:1",
           "--initial-advertise-peer-urls=http://127.0.0.1:1");
+      try (EtcdDirectory made = EtcdDirectory.open(restoredFolder.resolve("etcd"))) {
+        BackupHeader kept = made.contents().header();
+        assertEquals(5, kept.getQuotas().getQuotas(0).getLimits().getKeysMax());
+        assertEquals(List.of("snapshot"), kept.getRoles(0).getMetastoreOperationsList());
+        assertTrue(kept.getRevisionMicros() > 0);
+      }
       try (Etcd restored = ReferenceEtcd.start(restoredFolder);
           Subject again = new Subject("restored", restored.port(), loop.group())) {
         etcdctl(restored.port(), "--user=root:secret", "auth", "disable");

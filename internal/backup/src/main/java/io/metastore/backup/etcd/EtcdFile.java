@@ -16,6 +16,7 @@ import io.metastore.core.message.Lease;
 import io.metastore.core.message.Role;
 import io.metastore.core.message.User;
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
+import java.util.zip.ZipException;
 
 /**
  * Backup in etcd's format: a file of {@code etcdctl snapshot save}, of etcd 3.4 or later or of
@@ -133,6 +135,9 @@ public final class EtcdFile implements BackupSource, Closeable {
     file.forEach(
         EtcdSchema.ALARMS,
         (key, value, at) -> read.addAlarms(parse(AlarmMember.parser(), key, at)));
+    file.forEach(
+        EtcdSchema.OWN_HEADER,
+        (key, value, at) -> OwnBuckets.merge(parse(BackupHeader.parser(), value, at), read));
     return read.build();
   }
 
@@ -209,6 +214,17 @@ public final class EtcdFile implements BackupSource, Closeable {
             sink.version(version(key, value, at));
           }
         });
+    if (header.getRevisionMicros() != 0) {
+      file.forEach(
+          EtcdSchema.OWN_ORIGINS,
+          (key, value, at) -> {
+            try {
+              OwnBuckets.copyOrigins(value, sink);
+            } catch (InvalidProtocolBufferException | ZipException | EOFException e) {
+              throw damaged(at, "the origins are not readable (" + e.getMessage() + ")");
+            }
+          });
+    }
   }
 
   private BackupVersion version(byte[] key, byte[] value, long offset) throws BackupException {

@@ -12,6 +12,7 @@ import io.metastore.core.message.BackupVersion;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.Lease;
 import io.metastore.core.message.Member;
+import io.metastore.core.message.OriginRecord;
 import io.metastore.core.message.RevisionGap;
 import io.metastore.core.message.Role;
 import io.metastore.core.message.User;
@@ -54,6 +55,7 @@ public final class EtcdFileBuilder implements BackupSink, Closeable {
   }
 
   private final BoltFileBuilder file;
+  private final OwnBuckets own;
   private final @Nullable Versions versions;
   // Room that is left for small versions.
   private long spareBytes;
@@ -80,6 +82,7 @@ public final class EtcdFileBuilder implements BackupSink, Closeable {
     spareBytes =
         new DiskRoom(temporary).freeBytes() / PART_OF_ROOM - header.getKeys() * REFERENCE_BYTES;
     file = new BoltFileBuilder(EtcdSchema.BUCKETS, temporary, memoryMax);
+    own = new OwnBuckets(file, header);
     putMeta(header);
     putAuth(header);
     for (AlarmMember alarm : header.getAlarmsList()) {
@@ -134,7 +137,7 @@ public final class EtcdFileBuilder implements BackupSink, Closeable {
       file.put(EtcdSchema.USERS, user.getName().toByteArray(), user.toByteArray());
     }
     for (Role role : header.getRolesList()) {
-      // etcd would keep the operations unseen, and a restore would bring them back.
+      // Here etcd would keep the operations unseen, whatever it does to the role.
       Role plain = role.toBuilder().clearMetastoreOperations().build();
       file.put(EtcdSchema.ROLES, role.getName().toByteArray(), plain.toByteArray());
     }
@@ -170,6 +173,11 @@ public final class EtcdFileBuilder implements BackupSink, Closeable {
     }
   }
 
+  @Override
+  public void origin(OriginRecord origin) throws IOException {
+    own.add(origin);
+  }
+
   private byte[] readAgain(byte[] place, byte[] key) {
     EtcdRevision revision = EtcdSchema.revision(place);
     return Objects.requireNonNull(versions)
@@ -182,6 +190,7 @@ public final class EtcdFileBuilder implements BackupSink, Closeable {
    * open while the file is read.
    */
   public EtcdFileStream open() throws IOException {
+    own.flush();
     return new EtcdFileStream(file.open(this::readAgain));
   }
 

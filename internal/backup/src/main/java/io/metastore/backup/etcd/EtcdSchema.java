@@ -22,8 +22,24 @@ final class EtcdSchema {
    */
   static final String CLUSTER = "cluster";
 
+  // See OwnBuckets.
+  static final String OWN_HEADER = "metastore";
+  static final String OWN_ORIGINS = "metastore_origins";
+
   static final List<String> BUCKETS =
-      List.of(KEYS, LEASES, ALARMS, META, AUTH, USERS, ROLES, MEMBERS, REMOVED_MEMBERS, CLUSTER);
+      List.of(
+          KEYS,
+          LEASES,
+          ALARMS,
+          META,
+          AUTH,
+          USERS,
+          ROLES,
+          MEMBERS,
+          REMOVED_MEMBERS,
+          CLUSTER,
+          OWN_HEADER,
+          OWN_ORIGINS);
 
   static final String INDEX = "consistent_index";
   static final String TERM = "term";

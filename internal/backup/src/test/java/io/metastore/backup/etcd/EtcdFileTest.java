@@ -17,7 +17,12 @@ import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.Member;
+import io.metastore.core.message.OriginRecord;
 import io.metastore.core.message.Permission;
+import io.metastore.core.message.QuotaCounters;
+import io.metastore.core.message.QuotaRecord;
+import io.metastore.core.message.QuotaRecords;
+import io.metastore.core.message.QuotaSetRequest;
 import io.metastore.core.message.Role;
 import io.metastore.core.message.User;
 import io.metastore.testkit.storage.Seed;
@@ -32,12 +37,16 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class EtcdFileTest {
   private static final int PAGE_BYTES = 4096;
+
+  private static final QuotaSetRequest LIMITS =
+      QuotaSetRequest.newBuilder().setPrefix(ByteString.copyFromUtf8("key")).setKeysMax(99).build();
 
   private static final BackupHeader HEADER =
       BackupHeader.newBuilder()
@@ -46,6 +55,15 @@ final class EtcdFileTest {
           .setPurgedRevision(20)
           .setAppliedIndex(1234)
           .setAppliedTerm(5)
+          .setRevisionMicros(200)
+          .setQuotas(
+              QuotaRecords.newBuilder()
+                  .addQuotas(
+                      QuotaRecord.newBuilder()
+                          .setLimits(LIMITS)
+                          .setUse(QuotaCounters.newBuilder().setKeys(30))
+                          .setCounted(true)
+                          .setMark(30)))
           .setAuth(AuthSwitch.newBuilder().setEnabled(true).setRevision(9))
           .addUsers(
               User.newBuilder()
@@ -55,6 +73,7 @@ final class EtcdFileTest {
           .addRoles(
               Role.newBuilder()
                   .setName(ByteString.copyFromUtf8("reader"))
+                  .addMetastoreOperations("snapshot")
                   .addKeyPermission(Permission.newBuilder().setKey(ByteString.copyFromUtf8("a"))))
           .addAlarms(AlarmMember.newBuilder().setMemberID(-7).setAlarm(AlarmType.NOSPACE))
           .build();
@@ -85,6 +104,12 @@ final class EtcdFileTest {
   private static final class Collector implements BackupSink {
     private final List<BackupLease> leases = new ArrayList<>();
     private final List<BackupVersion> versions = new ArrayList<>();
+    private final List<OriginRecord> origins = new ArrayList<>();
+
+    @Override
+    public void origin(OriginRecord origin) {
+      origins.add(origin);
+    }
 
     @Override
     public void lease(BackupLease lease) {
@@ -129,6 +154,14 @@ final class EtcdFileTest {
     return versions;
   }
 
+  /** More than fit into one entry. */
+  private static List<OriginRecord> origins() {
+    return LongStream.rangeClosed(1, 1500)
+        .mapToObj(
+            n -> OriginRecord.newBuilder().setRevision(n).setTimeMicros(n).setUser("u").build())
+        .toList();
+  }
+
   private void write(BackupHeader header) throws IOException {
     List<BackupVersion> shuffled = new ArrayList<>(versions());
     Collections.shuffle(shuffled, new Random(Seed.of("EtcdFileTest")));
@@ -138,6 +171,9 @@ final class EtcdFileTest {
       }
       for (BackupVersion version : shuffled) {
         builder.version(version);
+      }
+      for (OriginRecord origin : origins()) {
+        builder.origin(origin);
       }
       try (EtcdFileStream stream = builder.open()) {
         long size = stream.fileBytes() + EtcdFileStream.HASH_BYTES;
@@ -161,7 +197,34 @@ final class EtcdFileTest {
       file.copyTo(found);
       assertEquals(leases(), found.leases);
       assertEquals(versions(), found.versions);
+      assertEquals(origins(), found.origins);
     }
+  }
+
+  @Test
+  void whatEtcdHasOutdatedIsNotTakenOver() {
+    BackupHeader.Builder plain = HEADER.toBuilder().clearQuotas().clearRevisionMicros();
+    plain.getRolesBuilder(0).clearMetastoreOperations();
+    BackupHeader own =
+        HEADER.toBuilder().setRoles(0, HEADER.getRoles(0).toBuilder().clearKeyPermission()).build();
+    var uncounted = QuotaRecords.newBuilder().addQuotas(QuotaRecord.newBuilder().setLimits(LIMITS));
+
+    BackupHeader.Builder written = plain.clone().setRevision(201);
+    OwnBuckets.merge(own, written);
+    assertEquals(
+        HEADER.toBuilder().setRevision(201).clearRevisionMicros().setQuotas(uncounted).build(),
+        written.build());
+
+    BackupHeader.Builder compacted = plain.clone().setCompactedRevision(31);
+    OwnBuckets.merge(own, compacted);
+    assertEquals(
+        HEADER.toBuilder().setCompactedRevision(31).setQuotas(uncounted).build(),
+        compacted.build());
+
+    BackupHeader.Builder otherRoles =
+        plain.clone().setAuth(AuthSwitch.newBuilder().setRevision(10));
+    OwnBuckets.merge(own, otherRoles);
+    assertEquals(plain.getRolesList(), otherRoles.getRolesList());
   }
 
   @Test

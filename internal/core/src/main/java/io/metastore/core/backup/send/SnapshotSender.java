@@ -142,8 +142,8 @@ public final class SnapshotSender implements AutoCloseable {
     }
     try (PublishedView view = views.get()) {
       StoreSource store = contents(view);
-      BackupSource source =
-          new CheckedSource(request.getMetastoreOrigins() ? store : store.withoutOrigins(), check);
+      boolean origins = request.getMetastoreOrigins() || !request.getMetastoreFormat();
+      BackupSource source = new CheckedSource(origins ? store : store.withoutOrigins(), check);
       if (request.getMetastoreFormat()) {
         BackupFile.write(source, out);
       } else {

@@ -178,7 +178,7 @@ make_volumes() {
   for number in {1..30}; do
     mkdir -p "/var/lib/volumes/v$number"
     jq -n --arg name "v$number" '{apiVersion: "v1", kind: "PersistentVolume", metadata: {$name}, spec: {
-      capacity: {storage: "8Gi"}, accessModes: ["ReadWriteOnce"], local: {path: "/var/lib/volumes/\($name)"},
+      capacity: {storage: "20Gi"}, accessModes: ["ReadWriteOnce"], local: {path: "/var/lib/volumes/\($name)"},
       nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: "kubernetes.io/os", operator: "Exists"}]}]}}}}'
   done | kubectl create --filename=-
 }

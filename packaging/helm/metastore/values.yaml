@@ -63,8 +63,10 @@ snapshots:
   enabled: true
   # An interval such as 6h, or times of the day in UTC such as '02:30,14:30'.
   schedule: 6h
+  # If fewer fit, the oldest ones make room for a new one.
   keep: 8
-  size: 8Gi
+  # At least two snapshots must fit, so more than twice persistence.size. An installed release keeps its size.
+  size: 20Gi
   storageClass: ''
   # A ReadWriteMany claim for all members, instead of a volume for each.
   existingClaim: ''

@@ -129,7 +129,14 @@ spec:
   volumeClaimTemplates:
     {{- include "metastore.claim" (list "data" .Values.persistence) | nindent 4 }}
     {{- if and .Values.snapshots.enabled (not .Values.snapshots.existingClaim) }}
-    {{- include "metastore.claim" (list "snapshots" .Values.snapshots) | nindent 4 }}
+    {{- /* Kubernetes refuses a change of the size, so another default would fail the upgrade. */}}
+    {{- $snapshots := deepCopy .Values.snapshots }}
+    {{- range dig "spec" "volumeClaimTemplates" list (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "metastore.name" .)) }}
+    {{- if eq .metadata.name "snapshots" }}
+    {{- $_ := set $snapshots "size" .spec.resources.requests.storage }}
+    {{- end }}
+    {{- end }}
+    {{- include "metastore.claim" (list "snapshots" $snapshots) | nindent 4 }}
     {{- end }}
   {{- end }}
 {{- end -}}

@@ -12,7 +12,8 @@ import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.math.BigInteger;
+import java.util.Base64;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -33,6 +34,7 @@ final class ArchiveIT {
   private static final int DISK_MEGABYTES = 16;
 
   @TempDir private Path temp;
+  private final Random random = new Random(1);
 
   private static Optional<Coverage> newest(Path archive) {
     try {
@@ -97,36 +99,59 @@ final class ArchiveIT {
   }
 
   @Test
-  void aFullArchiveRecoversWhenItsRetentionIsLowered() throws Exception {
+  void newBackupsDisplaceTheOldestOnAFullDisk() throws Exception {
     Path archive = temp.resolve("archive");
     Optional<SmallDisk> mounted = SmallDisk.mount(archive, DISK_MEGABYTES);
     assumeTrue(mounted.isPresent(), "a file system of its own needs root, and unshare and nsenter");
     try (SmallDisk disk = mounted.orElseThrow()) {
-      int port = FreePorts.next();
       // Each snapshot of this engine takes new room.
       String engine = "--storage=memory";
       String often = "--archive-snapshot-interval=1s";
-      try (ServerProcess server = launch(disk.wrapper(), archive, port, engine, often);
+      try (ServerProcess server = launch(disk.wrapper(), archive, FreePorts.next(), engine, often);
           TestClient client = TestClient.of(server)) {
-        Random random = new Random(1);
-        for (int i = 0; i < 30; i++) {
-          client.put("key" + i, new BigInteger(800_000, random).toString(32));
-        }
-        Await.until(
-            "the archive is full",
-            () -> {
-              client.put("steady", "1");
-              return disk.directory().toFile().getUsableSpace() < 4 << 20;
-            });
+        putMegabytes(client);
+        server.awaitLine("oldest part of the archive deleted");
+        // Now the log lacks room too.
         disk.fill();
-        server.awaitLine("archive cannot be written");
-      }
-      Instant restart = Instant.now();
-      try (ServerProcess server =
-          launch(disk.wrapper(), archive, port, engine, often, "--archive-retention=0s")) {
         put(server, "later");
-        archived(disk.directory(), restart);
+        archived(disk.directory(), Instant.now());
       }
+      Command verify = Command.inThisJvm("snapshot", "verify", disk.directory());
+      assertEquals(0, verify.exitCode(), verify::toString);
+    }
+  }
+
+  @Test
+  void scheduledSnapshotsDisplaceTheOldestUnlessNoneCanFit() throws Exception {
+    Path folder = temp.resolve("snapshots");
+    Optional<SmallDisk> mounted = SmallDisk.mount(folder, DISK_MEGABYTES);
+    assumeTrue(mounted.isPresent(), "a file system of its own needs root, and unshare and nsenter");
+    String[] flags = {"--storage=memory", "--snapshot-dir=" + folder, "--snapshot-schedule=1s"};
+    try (SmallDisk disk = mounted.orElseThrow();
+        ServerProcess server =
+            ServerProcess.launch(disk.wrapper(), temp, FreePorts.next(), Map.of(), flags)) {
+      server.awaitServing();
+      try (TestClient client = TestClient.of(server)) {
+        putMegabytes(client);
+        server.awaitLine("old snapshot deleted to make room");
+        assertFalse(server.errors().contains("no snapshot saved"));
+        for (int i = 0; i < 4; i++) {
+          putMegabytes(client);
+        }
+      }
+      server.awaitLine("so enlarge the disk");
+      assertTrue(
+          Location.of(disk.directory()).list().stream()
+              .anyMatch(file -> file.name().endsWith(".snapshot")));
+    }
+  }
+
+  /** Adds 3 MB that cannot be compressed. */
+  private void putMegabytes(TestClient client) {
+    for (int i = 0; i < 30; i++) {
+      byte[] value = new byte[100_000];
+      random.nextBytes(value);
+      client.put("key" + random.nextLong(), Base64.getEncoder().encodeToString(value));
     }
   }
 

@@ -37,16 +37,21 @@ public final class DiskRoom {
   /**
    * Called before bytes are written.
    *
-   * @throws IOException if they would leave too little room
+   * @throws NoRoomException if they would leave too little room
    */
-  public void take(long bytes) throws IOException {
+  public void take(long bytes) throws NoRoomException {
     written += bytes;
     if (marginBytes > 0 && written > nextLook) {
       nextLook = written + marginBytes / LOOKS_PER_MARGIN;
-      if (bytesAboveReserve() < bytes + marginBytes) {
-        throw new IOException(refusal());
+      if (lackingBytes(bytes) > 0) {
+        throw new NoRoomException(refusal(), written);
       }
     }
+  }
+
+  /** Returns how much must be freed before some bytes fit; 0 if they fit, or that is unknown. */
+  public long lackingBytes(long bytes) {
+    return marginBytes == 0 ? 0 : Math.max(0, bytes + marginBytes - bytesAboveReserve());
   }
 
   /** Returns the number of bytes that could be taken now. */

@@ -101,6 +101,15 @@ class ChartObjectsIT {
   }
 
   @Test
+  void anUpgradeKeepsTheSizeOfTheVolumeForSnapshots() throws Exception {
+    String open = "--set=allowAnonymousClients=true";
+    api.helm("install", "small", CHART, open, "--set=snapshots.size=8Gi");
+    Document before = get("statefulset/small-metastore").at("spec");
+    api.helm("upgrade", "small", CHART, open);
+    assertEquals(before, get("statefulset/small-metastore").at("spec"));
+  }
+
+  @Test
   void jobRunsAlsoIfTheStatefulSetWasShrunkByHand() throws Exception {
     api.helm("install", "manual", CHART, "--set=allowAnonymousClients=true");
     api.kubectl("scale", "statefulset/manual-metastore", "--replicas=1");

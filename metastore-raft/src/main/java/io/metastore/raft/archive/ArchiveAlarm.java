@@ -1,5 +1,6 @@
 package io.metastore.raft.archive;
 
+import io.metastore.backup.NoRoomException;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
@@ -42,6 +43,9 @@ final class ArchiveAlarm {
   // Changed under lock. Beginning of the present failures, on the clock of System.nanoTime().
   private volatile long sinceNanos;
 
+  // Room that the last failure of the log has asked for; 0 after a failure of another kind.
+  private volatile long logRoomBytes;
+
   /** Creates an alarm of the member with this name. */
   ArchiveAlarm(String name, NodeMetrics metrics) {
     this.name = name;
@@ -60,7 +64,15 @@ final class ArchiveAlarm {
     };
   }
 
+  /** Returns the room that the log needs to go on; 0 unless it fails for lack of room. */
+  long logRoomBytes() {
+    return isFailing(Work.LOG) ? logRoomBytes : 0;
+  }
+
   void failed(Work work, IOException cause) {
+    if (work == Work.LOG) {
+      logRoomBytes = cause instanceof NoRoomException full ? full.neededBytes() : 0;
+    }
     if (addReason(work, FileErrors.describe(cause))) {
       LogLine line = LogLine.warn(LOG).asEvent().addKeyValue("name", name);
       FailureField.add(line.addKeyValue("part", work), cause)

@@ -1,5 +1,6 @@
 package io.metastore.raft.archive;
 
+import io.metastore.backup.NoRoomException;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.destination.ColdFileException;
 import io.metastore.backup.BackupException;
@@ -122,12 +123,27 @@ final class ArchiveSnapshots implements SnapshotLayout {
     SeriesSnapshots.Sizes sizes;
     if (checkpoints.areUsable()) {
       try (CheckpointBackup checkpoint = checkpoints.take()) {
-        sizes = snapshots.add(checkpoint, this::damaged);
+        try {
+          sizes = snapshots.add(checkpoint, this::damaged);
+        } catch (NoRoomException full) {
+          if (!makeRoom(full.neededBytes())) {
+            throw full;
+          }
+          sizes = snapshots.add(checkpoint, this::damaged);
+        }
       }
     } else {
       try (PublishedView view = member.views().acquire()) {
         long timeMillis = now.plusNanos(System.nanoTime() - started).toEpochMilli();
-        sizes = snapshots.add(new StoreSource(view, member.clusterId()).forArchive(timeMillis));
+        StoreSource store = new StoreSource(view, member.clusterId()).forArchive(timeMillis);
+        try {
+          sizes = snapshots.add(store);
+        } catch (NoRoomException full) {
+          if (!makeRoom(ByteCount.of(out -> BackupFile.write(store, out)))) {
+            throw full;
+          }
+          sizes = snapshots.add(store);
+        }
       }
     }
     metrics.archiveSnapshotWritten(sizes.bytes(), now.toEpochMilli());
@@ -139,6 +155,38 @@ final class ArchiveSnapshots implements SnapshotLayout {
         .addKeyValue("sent-bytes", sizes.sentBytes())
         .addKeyValue("took-ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started))
         .log("snapshot archived");
+  }
+
+  /** New backups outrank the oldest ones. Returns false if no removal can make the bytes fit. */
+  private boolean makeRoom(long bytes) throws IOException {
+    long lacking = archive.lackingBytes(bytes);
+    if (lacking == 0) {
+      return true;
+    }
+    if (!SeriesRetention.free(ownSeries(), lacking)) {
+      return false;
+    }
+    LogLine.warn(LOG)
+        .asEvent()
+        .addKeyValue("name", member.name())
+        .addKeyValue("bytes", lacking)
+        .log("oldest part of the archive deleted to make room; a larger disk would keep it");
+    return true;
+  }
+
+  /** Returns the series from which this member may remove files. */
+  private List<SeriesSummary> ownSeries() throws IOException {
+    List<SeriesSummary> all = ArchiveReader.BRIEF.read(archive, ArchiveReader.Refusals.PASS_OVER);
+    boolean isMain =
+        all.stream().noneMatch(one -> one.series().equals(series) && one.decision().getSide());
+    return all.stream()
+        .filter(
+            one ->
+                one.series().equals(series)
+                    || (isMain
+                        && one.isOf(member.clusterId(), member.descent().getId())
+                        && one.revision() <= member.views().state().revision()))
+        .toList();
   }
 
   private void damaged(BackupException fault) {
@@ -155,22 +203,18 @@ final class ArchiveSnapshots implements SnapshotLayout {
   public boolean removeOld(Instant now) {
     try {
       BackupException damage = null;
-      List<SeriesSummary> all = ArchiveReader.BRIEF.read(archive, ArchiveReader.Refusals.PASS_OVER);
-      boolean isMain =
-          all.stream().noneMatch(one -> one.series().equals(series) && one.decision().getSide());
-      for (SeriesSummary one : all.reversed()) {
-        if (one.series().equals(series)
-            || (isMain
-                && one.isOf(member.clusterId(), member.descent().getId())
-                && one.revision() <= member.views().state().revision())) {
-          try {
-            shorten(one.series(), now);
-          } catch (BackupException e) {
-            // The other series are shortened all the same.
-            damaged(e);
-            damage = e;
-          }
+      for (SeriesSummary one : ownSeries().reversed()) {
+        try {
+          shorten(one.series(), now);
+        } catch (BackupException e) {
+          // The other series are shortened all the same.
+          damaged(e);
+          damage = e;
         }
+      }
+      long needed = alarm.logRoomBytes();
+      if (needed > 0) {
+        var _ = makeRoom(needed);
       }
       if (damage != null) {
         throw damage;

@@ -1,5 +1,7 @@
 package io.metastore.raft.archive;
 
+import java.util.List;
+import io.metastore.backup.NoRoomException;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.destination.BackupTarget;
 import io.metastore.backup.file.BackupFile;
@@ -127,9 +129,11 @@ public final class SnapshotFiles implements SnapshotLayout {
     if (folder.find(now).isPresent()) {
       throw new FileAlreadyExistsException(file.toString());
     }
-    try (BackupTarget.Upload upload = file.write()) {
-      member.writer().writeTo(upload);
-      upload.complete();
+    try {
+      write(file);
+    } catch (NoRoomException full) {
+      makeRoom(full, now);
+      write(file);
     }
     long revision = readBack(file).getRevision();
     long bytes =
@@ -143,6 +147,41 @@ public final class SnapshotFiles implements SnapshotLayout {
         .addKeyValue("bytes", bytes)
         .addKeyValue("took-ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started))
         .log("snapshot saved");
+  }
+
+  private void write(Location file) throws IOException {
+    try (BackupTarget.Upload upload = file.write()) {
+      member.writer().writeTo(upload);
+      upload.complete();
+    }
+  }
+
+  /** A new snapshot outranks the oldest ones. It is measured first, so that none goes in vain. */
+  private void makeRoom(NoRoomException full, Instant now) throws IOException {
+    long lacking = folder.directory().lackingBytes(ByteCount.of(member.writer()));
+    List<SnapshotFolder.Saved> removed =
+        new SnapshotFolder(folder.directory(), member.name(), one -> isInherited(one) || isOwn(one))
+            .free(lacking, member.departed(), member.revision().getAsLong(), now);
+    if (lacking > 0 && removed.isEmpty()) {
+      throw new IOException(
+          full.getMessage() + "; a new snapshot needs " + lacking + " bytes more, so enlarge the disk");
+    }
+    for (SnapshotFolder.Saved one : removed) {
+      LogLine.warn(LOG)
+          .asEvent()
+          .addKeyValue("file", one.file())
+          .log("old snapshot deleted to make room for a new one; a larger disk would keep it");
+    }
+  }
+
+  /** Returns true for a snapshot from before a restore that has nothing which the restore lost. */
+  private boolean isInherited(BackupHeader snapshot) {
+    return member.descent().get().getAncestorsList().stream()
+        .anyMatch(
+            one ->
+                one.getClusterId() == snapshot.getClusterId()
+                    && one.getId() == snapshot.getDescent().getId()
+                    && one.getRevision() >= snapshot.getRevision());
   }
 
   /** Removes a file that cannot be read back, so that it displaces no good one. */

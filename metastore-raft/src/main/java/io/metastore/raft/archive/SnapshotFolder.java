@@ -136,6 +136,47 @@ record SnapshotFolder(Location directory, String member, Predicate<BackupHeader>
   }
 
   /**
+   * Removes the oldest snapshots of this member and of departed instances, to free some bytes. The
+   * newest intact one stays, and the exceptions of {@link #keep} apply.
+   *
+   * @return the removed snapshots; none if all of them would not free enough
+   */
+  List<Saved> free(long bytes, Predicate<String> departed, long revision, Instant now)
+      throws IOException {
+    List<Complete> all = complete(now);
+    for (String name : instanceNames()) {
+      if (!name.equals(member) && departed.test(name)) {
+        all.addAll(new SnapshotFolder(directory, name, isOwn).complete(now));
+      }
+    }
+    all.removeIf(file -> file.revision() > revision);
+    all.sort(oldestFirst(now));
+    List<Saved> old = new ArrayList<>();
+    for (long freed = 0; freed < bytes && !all.isEmpty(); freed += old.getLast().bytes()) {
+      old.add(all.removeFirst().saved());
+    }
+    for (Complete staying : all.reversed()) {
+      if (old.isEmpty() || isIntact(staying.saved())) {
+        for (Saved one : old) {
+          one.file().delete();
+        }
+        return old;
+      }
+    }
+    return List.of();
+  }
+
+  private static boolean isIntact(Saved saved) throws IOException {
+    try {
+      BackupFile.open(saved.file()).verify();
+      return true;
+    } catch (BackupException e) {
+      LOG.warn("an earlier snapshot is damaged: {}", e.getMessage());
+      return false;
+    }
+  }
+
+  /**
    * Throws if a file beyond the newest ones cannot be read, as in cold storage. Such files are
    * never removed, so they would pile up unnoticed. A damaged file is only logged.
    *

@@ -1,5 +1,8 @@
 package io.metastore.raft.archive;
 
+import java.nio.channels.FileChannel;
+import java.nio.ByteBuffer;
+import java.nio.file.StandardOpenOption;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -128,6 +131,27 @@ final class ScheduledSnapshotsTest {
       earlier(time, cluster(), 1);
     }
     assertLeft("20260103T00", "20261224T18");
+  }
+
+  @Test
+  void roomIsMadeOnlyIfThatHelpsAndAnIntactSnapshotStays() throws Exception {
+    String departed = "gone-0000000a-20260101T000000Z.snapshot";
+    write(departed, cluster(), 1);
+    for (int day = 2; day <= 5; day++) {
+      earlier("2026010" + day + "T00", cluster(), day);
+    }
+    long size = Files.size(temp.resolve(departed));
+    try (FileChannel file = FileChannel.open(temp.resolve(name("20260104T00")), StandardOpenOption.WRITE)) {
+      file.write(ByteBuffer.wrap(new byte[] {-1, -1}), size - 2);
+    }
+    List<String> before = names();
+    var folder = new SnapshotFolder(Location.of(temp), "a/b", header -> true);
+    // Revision 5 is lost data, and revision 4 is damaged.
+    assertEquals(List.of(), folder.free(4 * size + 1, name -> true, 4, START));
+    assertEquals(List.of(), folder.free(2 * size + 1, name -> true, 4, START));
+    assertEquals(before, names());
+    assertEquals(2, folder.free(size + 1, name -> true, 4, START).size());
+    assertEquals(List.of(name("20260103T00"), name("20260104T00"), name("20260105T00")), names());
   }
 
   private static void awaitNewest(Running snapshots, Instant time) {

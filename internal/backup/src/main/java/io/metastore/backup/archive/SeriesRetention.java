@@ -1,5 +1,6 @@
 package io.metastore.backup.archive;
 
+import io.metastore.api.destination.BackupTarget;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.location.Location;
 import io.metastore.core.message.LogPosition;
@@ -57,6 +58,77 @@ public final class SeriesRetention {
     long seconds =
         Math.max(own.mark().getSeconds(), SeriesFiles.seconds(files.snapshots().getLast().path()));
     return removed + shorten(current, files, base(files, kept, seconds - retention.toSeconds()));
+  }
+
+  /**
+   * Removes the oldest files within the retention, to free some bytes. A series keeps its newest
+   * snapshot and the log after it, unless a series with an intact snapshot continues it.
+   *
+   * @param own the series that may be shortened
+   * @return false, with nothing removed, if all that may go would not free enough
+   * @throws io.metastore.backup.BackupException if a snapshot that would stay is damaged
+   */
+  public static boolean free(List<SeriesSummary> own, long bytes) throws IOException {
+    List<SeriesSummary> all = own.stream().sorted(SeriesLinks.FURTHER).toList();
+    List<Removal> removals = new ArrayList<>();
+    long lacking = bytes;
+    for (int i = 0; i < all.size() && lacking > 0; i++) {
+      SeriesSummary old = all.get(i);
+      SeriesFiles files = old.series().files();
+      int base = 0;
+      long freed = 0;
+      while (freed < lacking && base + 1 < files.snapshots().size()) {
+        freed = bytesBefore(files, ++base);
+      }
+      SeriesFiles newest = all.getLast().series().files();
+      if (freed < lacking
+          && !newest.snapshots().isEmpty()
+          && SeriesLinks.continues(all.getLast(), old)) {
+        freed = files.entries().values().stream().mapToLong(BackupTarget.Entry::bytes).sum();
+        removals.add(
+            () -> {
+              var _ = newest.snapshots().getLast().intact();
+              return removeWhole(old.series());
+            });
+      } else if (base > 0) {
+        int kept = base;
+        removals.add(() -> shorten(old.series(), files, kept));
+      }
+      lacking -= freed;
+    }
+    if (lacking > 0) {
+      return false;
+    }
+    for (Removal removal : removals) {
+      var _ = removal.run();
+    }
+    return true;
+  }
+
+  private interface Removal {
+    int run() throws IOException;
+  }
+
+  /** Returns the size of the files that only the points before a snapshot need. */
+  private static long bytesBefore(SeriesFiles files, int base) throws IOException {
+    Set<String> names = new HashSet<>();
+    for (int i = 0; i < files.snapshots().size(); i++) {
+      SeriesFiles.Snapshot snapshot = files.snapshots().get(i);
+      List<String> shared = snapshot.open().map(SeriesFiles::sharedBy).orElse(List.of());
+      if (i < base) {
+        names.add(snapshot.path().name());
+        names.addAll(shared);
+      } else {
+        shared.forEach(names::remove);
+      }
+    }
+    files.pieces().stream()
+        .filter(piece -> piece.last() <= files.snapshots().get(base).index())
+        .forEach(piece -> names.add(piece.path().name()));
+    return files.entries().values().stream()
+        .filter(file -> names.contains(file.name()))
+        .mapToLong(BackupTarget.Entry::bytes)
+        .sum();
   }
 
   private static long secondsAfter(SeriesSummary old, List<SeriesSummary> all) {

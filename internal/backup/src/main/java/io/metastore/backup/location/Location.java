@@ -164,6 +164,13 @@ public record Location(BackupTarget target, String path, String options) {
     }
   }
 
+  /** Returns how much must be freed before some bytes fit; 0 if they fit, or that is unknown. */
+  public long lackingBytes(long bytes) {
+    return target instanceof DirectoryTarget directory
+        ? new DiskRoom(directory.resolve("")).lackingBytes(bytes)
+        : 0;
+  }
+
   /** Returns what a person must type to reach this place. Without its options, that is Amazon. */
   public String address() {
     return this + options;

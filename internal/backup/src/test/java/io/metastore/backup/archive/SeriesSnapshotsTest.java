@@ -1,5 +1,6 @@
 package io.metastore.backup.archive;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -121,6 +122,22 @@ final class SeriesSnapshotsTest {
     assertEquals(3, sent(2, "ccc", "aaa", "aaa"));
     assertEquals(List.of("aaa", "bbb", ""), unpacked(BackupFile.open(snapshot(0))));
     assertEquals(List.of("ccc", "aaa", "aaa"), unpacked(BackupFile.open(snapshot(1))));
+  }
+
+  @Test
+  void roomIsMadeOnlyIfThatHelpsAndAnIntactSnapshotStays() throws IOException {
+    String large = "a".repeat(10_000);
+    sent(1, large, "1" + large);
+    sent(2, large, "2" + large);
+    sent(3, large, "3" + large);
+    List<SeriesSummary> own = ArchiveReader.BRIEF.read(Location.of(archive));
+    assertFalse(SeriesRetention.free(own, 25_000));
+    assertEquals(3, series.snapshots().size());
+    assertTrue(SeriesRetention.free(own, 5000));
+    assertEquals(Set.of(large, "2" + large, "3" + large), shared().keySet());
+    Files.writeString(shared().get("3" + large), "damaged");
+    assertThrows(BackupException.class, () -> SeriesRetention.free(own, 5000));
+    assertEquals(List.of(large, "2" + large), unpacked(BackupFile.open(snapshot(0))));
   }
 
   @Test

@@ -54,6 +54,8 @@ module io.metastore.core {
       io.metastore.raft;
   exports io.metastore.core.mvcc to
       io.metastore.raft;
+  exports io.metastore.core.origin to
+      io.metastore.raft;
   exports io.metastore.core.prefixquota to
       io.metastore.raft;
   exports io.metastore.core.quota to

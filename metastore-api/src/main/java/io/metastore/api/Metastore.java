@@ -223,8 +223,9 @@ public interface Metastore extends AutoCloseable {
    * Returns the last revision that was made at or before a time.
    *
    * @throws RefusedException with {@link ErrorCode#COMPACTED} before the oldest known time, which
-   *     the message has; with {@link ErrorCode#FUTURE_REV} if the time, or that of the next
-   *     revision, is in the future; with {@link ErrorCode#NOT_CAPABLE} if no revision has a time
+   *     the message has; with {@link ErrorCode#FUTURE_REV} if the time is in the future, or a wrong
+   *     clock leaves its revision in doubt; with {@link ErrorCode#NOT_CAPABLE} if no revision has a
+   *     time
    */
   long revisionAt(Instant time);
 

@@ -1,6 +1,7 @@
 package io.metastore.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -12,11 +13,10 @@ import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Base64;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -32,6 +32,7 @@ import io.metastore.raft.lifecycle.ReplicaGuard;
 import io.metastore.raft.lifecycle.Startup;
 import io.metastore.raft.log.Proposer;
 import io.metastore.raft.log.ReadBarrier;
+import io.metastore.raft.maintenance.ClockWitness;
 import io.metastore.raft.maintenance.DamageMark;
 import io.metastore.raft.maintenance.LogDemand;
 import io.metastore.raft.membership.ClusterLog;
@@ -221,6 +222,7 @@ final class Replication {
     scope.forkRetrying("first-founder", () -> startup.lookForFounders(localPeer));
     scope.forkRetrying("earlier-backups", () -> earlierBackups.watch(ratis::isIntact));
     membership.start(scope);
+    new ClockWitness(consensus, views).start(scope);
     if (archiver != null) {
       archiver.start(scope);
     }

@@ -34,6 +34,7 @@ public final class ContentHash implements BackupSink {
             .clearKeys()
             .clearVersion()
             .clearRevisionMicros()
+            .clearClock()
             .clearMembers()
             .clearRemovedMembers()
             .clearTimeMillis()

@@ -1,12 +1,14 @@
 package io.metastore.protocol;
 
+import io.metastore.api.error.RefusedException;
 import java.time.Duration;
 import java.time.Instant;
 
 /**
  * Rule for the revision of a time, which the history and the archive share. A time stands for the
  * last revision that was made at or before it. The time is refused if the next revision has a time
- * in the future, because that revision may in truth be the earlier one. Stateless.
+ * in the future, because that revision may in truth be the earlier one. It is also refused near a
+ * step back of the cluster's clock. Stateless.
  */
 public final class RevisionTimes {
   /** Step back of the cluster's clock that is no fault: two leaders may each be a second off. */
@@ -14,6 +16,8 @@ public final class RevisionTimes {
 
   /** Time by which the cluster's clock may be ahead of the reader's. */
   private static final Duration SKEW_MAX = Duration.ofMinutes(1);
+
+  private static final String IN_DOUBT = "the clock may have been wrong near revision ";
 
   private RevisionTimes() {}
 
@@ -27,9 +31,13 @@ public final class RevisionTimes {
     return timeMicros <= presentMicros && nextMicros > presentMicros;
   }
 
-  /** Returns the refusal of such a time, given the last revision with an earlier time. */
-  public static String clockAhead(long revision) {
-    return "the revisions after %d have times in the future, so a clock is or was wrong: give a revision"
-        .formatted(revision);
+  /** Returns the refusal of a time in doubt, given the last revision with an earlier time. */
+  public static String inDoubt(long revision) {
+    return IN_DOUBT + revision + ": give a revision instead. The unfiltered history lists them";
+  }
+
+  /** Returns true if a refusal is that of a time in doubt. */
+  public static boolean isInDoubt(RefusedException refusal) {
+    return String.valueOf(refusal.getMessage()).contains(IN_DOUBT);
   }
 }

@@ -1,9 +1,9 @@
 package io.metastore.raft.archive;
 
-import io.metastore.backup.NoRoomException;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.destination.ColdFileException;
 import io.metastore.backup.BackupException;
+import io.metastore.backup.NoRoomException;
 import io.metastore.backup.archive.ArchiveReader;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.SeriesFiles;

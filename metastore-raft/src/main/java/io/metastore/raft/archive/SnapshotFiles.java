@@ -1,9 +1,8 @@
 package io.metastore.raft.archive;
 
-import java.util.List;
-import io.metastore.backup.NoRoomException;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.destination.BackupTarget;
+import io.metastore.backup.NoRoomException;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.location.Location;
 import io.metastore.core.consensus.NodeMetrics;
@@ -16,6 +15,7 @@ import java.io.OutputStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -164,7 +164,10 @@ public final class SnapshotFiles implements SnapshotLayout {
             .free(lacking, member.departed(), member.revision().getAsLong(), now);
     if (lacking > 0 && removed.isEmpty()) {
       throw new IOException(
-          full.getMessage() + "; a new snapshot needs " + lacking + " bytes more, so enlarge the disk");
+          full.getMessage()
+              + "; a new snapshot needs "
+              + lacking
+              + " bytes more, so enlarge the disk");
     }
     for (SnapshotFolder.Saved one : removed) {
       LogLine.warn(LOG)

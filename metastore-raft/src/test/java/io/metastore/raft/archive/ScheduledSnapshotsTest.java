@@ -1,8 +1,5 @@
 package io.metastore.raft.archive;
 
-import java.nio.channels.FileChannel;
-import java.nio.ByteBuffer;
-import java.nio.file.StandardOpenOption;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,8 +18,11 @@ import io.metastore.core.task.TaskScope;
 import io.metastore.testkit.Await;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -141,7 +141,8 @@ final class ScheduledSnapshotsTest {
       earlier("2026010" + day + "T00", cluster(), day);
     }
     long size = Files.size(temp.resolve(departed));
-    try (FileChannel file = FileChannel.open(temp.resolve(name("20260104T00")), StandardOpenOption.WRITE)) {
+    try (FileChannel file =
+        FileChannel.open(temp.resolve(name("20260104T00")), StandardOpenOption.WRITE)) {
       file.write(ByteBuffer.wrap(new byte[] {-1, -1}), size - 2);
     }
     List<String> before = names();

@@ -46,6 +46,9 @@ final class OwnBuckets {
             .setCompactedRevision(header.getCompactedRevision())
             .setAuth(header.getAuth())
             .setRevisionMicros(header.getRevisionMicros());
+    if (header.hasClock()) {
+      own.setClock(header.getClock());
+    }
     if (header.hasQuotas()) {
       own.setQuotas(header.getQuotas());
     }
@@ -92,6 +95,9 @@ final class OwnBuckets {
     boolean sameRevision = own.getRevision() == read.getRevision();
     if (sameRevision) {
       read.setRevisionMicros(own.getRevisionMicros());
+      if (own.hasClock()) {
+        read.setClock(own.getClock());
+      }
     }
     if (own.hasQuotas()) {
       read.setQuotas(own.getQuotas());

@@ -1,9 +1,9 @@
 package io.metastore.backup.archive;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.backup.BackupException;
 import io.metastore.backup.checkpoint.CheckpointFolder;

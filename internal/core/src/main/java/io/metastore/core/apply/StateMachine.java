@@ -232,7 +232,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
         RevisionJump.apply(writer, commit.timeMicros());
         origins = OriginWriter.after(writer);
       }
-      origins.begin(commit.timeMicros());
+      origins.begin(commit.timeMicros(), writer);
       for (ByteBuffer entry : commit.entries()) {
         prefetch.nextEntry();
         proposalCount += execute(commit, entry, writer, ledger, prefetch, answers);

@@ -29,6 +29,10 @@ public final class StoreMeta {
 
   private static final byte[] ORIGIN_PREFIX = "origin".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] WHEN_PREFIX = "when".getBytes(StandardCharsets.US_ASCII);
+
+  /** Key for the doubts about the clock. It has the prefix of the times, so it goes with them. */
+  public static final byte[] CLOCK_KEY = WHEN_PREFIX.clone();
+
   private static final byte[] WHO_PREFIX = "who".getBytes(StandardCharsets.US_ASCII);
   // Not replicated: rows of the count index.
   private static final byte[] COUNT_PREFIX = "count".getBytes(StandardCharsets.US_ASCII);

@@ -83,7 +83,8 @@ public final class OriginQueries {
           .setFuture(time > reached && time > reader.timeMicros(state.revisionToRead()))
           .setClockAhead(
               RevisionTimes.isClockAhead(time, nextMicros, present)
-                  || RevisionTimes.isClockAhead(time, nextMicros, clusterPresent));
+                  || RevisionTimes.isClockAhead(time, nextMicros, clusterPresent)
+                  || ClockDoubts.covers(ClockDoubts.stored(state.view()), reader, time, next));
     } else if (next <= state.revisionToRead()) {
       response.setOldestRevision(next).setOldestMicros(reader.timeMicros(next));
     }

@@ -8,6 +8,7 @@ import io.metastore.api.storage.ScanDirection;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.member.StoredVersion;
+import io.metastore.core.message.ClockRecord;
 import io.metastore.core.message.OriginRecord;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.mvcc.MvccWriter;
@@ -41,6 +42,7 @@ public final class OriginWriter {
   private long lastMicros;
   private long positionMicros;
   private boolean recording;
+  private ClockRecord clock = ClockRecord.getDefaultInstance();
 
   /** Creates the writer for a store without origins. */
   public OriginWriter() {}
@@ -49,6 +51,7 @@ public final class OriginWriter {
   public static OriginWriter after(ReadState state) {
     OriginWriter writer = new OriginWriter();
     writer.recording = isRecorded(state.view());
+    writer.clock = ClockDoubts.stored(state.view());
     OriginReader reader = new OriginReader(state);
     writer.lastMicros = reader.timeMicros(state.revisionToRead());
     reader.find(state.revisionToRead()).ifPresent(newest -> writer.load(state.view(), newest));
@@ -76,8 +79,19 @@ public final class OriginWriter {
   }
 
   /** Begins a position of the log, whose time may be 0 for unknown. */
-  public void begin(long timeMicros) {
+  public void begin(long timeMicros, MvccWriter writer) {
     positionMicros = timeMicros;
+    if (ClockDoubts.isNews(clock, lastMicros, timeMicros)) {
+      flush(writer.view());
+      store(
+          writer.view(),
+          ClockDoubts.after(clock, new OriginReader(writer), lastMicros, timeMicros));
+    }
+  }
+
+  private void store(OverlayView view, ClockRecord record) {
+    clock = record;
+    view.put(Keyspace.META, StoreMeta.CLOCK_KEY, record.toByteArray());
   }
 
   /**
@@ -96,6 +110,9 @@ public final class OriginWriter {
       // Of all revokes, only the leader's are bound to a term.
       long lease = proposal.getOnlyInTerm() == 0 ? 0 : proposal.getLeaseRevoke().getID();
       add(writer.view(), writer.revision(), time, RecordedUser.of(proposal.getUser()), lease);
+      if (clock.getFirstRevision() == 0) {
+        store(writer.view(), clock.toBuilder().setFirstRevision(last).build());
+      }
     }
   }
 
@@ -121,6 +138,14 @@ public final class OriginWriter {
     }
     add(view, revision, origin.getTimeMicros(), origin.getUser(), origin.getExpiredLease());
     return true;
+  }
+
+  /** Ends a restore. The record of the clock goes with the origins. */
+  public void finishRestore(OverlayView view, ClockRecord record) {
+    flush(view);
+    if (last != 0) {
+      store(view, record);
+    }
   }
 
   private void add(OverlayView view, long revision, long timeMicros, String user, long lease) {
@@ -168,7 +193,7 @@ public final class OriginWriter {
     return OriginRows.FIRST_USER + number;
   }
 
-  /** Writes the newest page, at the end of a drain or a restore. */
+  /** Writes the newest page, at the end of a drain. */
   public void flush(OverlayView view) {
     if (pageChanged) {
       byte[] key = StoreMeta.whenKey(OriginRows.page(last));

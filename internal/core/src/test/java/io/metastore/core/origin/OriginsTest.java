@@ -52,6 +52,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests of the stored origins, against a list of what was proposed. */
 final class OriginsTest {
   private static final long START = 1_800_000_000_000_000L;
+
+  private static final Instant LATER = Instant.parse("2100-01-01T00:00:00Z");
 
   @TempDir private Path temp;
   private final List<Store> stores = new ArrayList<>();
@@ -336,6 +339,71 @@ final class OriginsTest {
     assertEquals(
         RevisionAtResponse.newBuilder().setRevision(2).build(), store.at(850, 999, behind));
     assertTrue(store.at(950, 999, behind).getFuture());
+  }
+
+  /** Writes at these seconds after the start. With an "n", the entry makes no revision. */
+  private Store storeWithClock(String seconds) throws IOException {
+    Store store = storeAt(1);
+    for (String second : seconds.split(" ", -1)) {
+      store.apply(
+          START + Long.parseLong(second.replace("n", "")) * 1_000_000,
+          second.endsWith("n") ? Texts.delete("x", "y") : put(""));
+    }
+    return store;
+  }
+
+  /** Returns the revisions at 5, 15 … 95 s, as a much later reader gets them. A dash is a doubt. */
+  private static String answers(Store store) {
+    return IntStream.range(0, 10)
+        .mapToObj(i -> store.at(START + (10 * i + 5) * 1_000_000L, Long.MAX_VALUE, LATER))
+        .map(found -> found.getClockAhead() ? "-" : "" + found.getRevision())
+        .collect(Collectors.joining(" "));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "healthy,                    0 10 40 40 40 70,             2 3 3 3 6 6 6 7 7 7",
+    "small skew,                 0 10 40 38 39 70,             2 3 3 3 6 6 6 7 7 7",
+    "ahead for one write,        0 10 50 21 30 70,             2 - - - - - - 7 7 7",
+    "ahead for several,          0 10 50 51 52 23 60,          2 - - - - - 8 8 8 8",
+    "ahead without more writes,  0 10 50 21n 50n 80,           2 - - - - 4 4 4 5 5",
+    "ahead for long,             0 10 40 48 56 64 72 80 70 90, 2 - - - - - - - - 11",
+    "years ahead,                0 10 99999999 21 30 70,       2 - - - - - - - - -",
+    "behind,                     0 8 16 24 32 40 28 70,        2 3 - - - - - 9 9 9",
+    "further behind,             0 8 16 24 32 40 28 17 70,     2 3 - - - - - 10 10 10",
+    "far behind,                 0 8 16 24 32 40 28 7 70,      - - - - - - - 10 10 10",
+    "reset to the past,          0 10 20 -999999999 50,        2 3 - - - 6 6 6 6 6"
+  })
+  void aTimeNearAStepBackOfTheClockIsInDoubt(String name, String clock, String expected)
+      throws IOException {
+    Store store = storeWithClock(clock);
+    assertEquals(expected, answers(store));
+    BackupFile backup = store.backup(all -> all);
+    assertEquals(expected, answers(new Store(backup.header().toBuilder(), backup)));
+  }
+
+  @Test
+  void aDoubtOutlastsARestartAndThenEnds() throws IOException {
+    Store store = storeWithClock("0 10 50 21");
+    store.machine.close();
+    store.machine = StateMachine.open(store.engine, LocalProposals.NONE);
+    store.apply(START + 60_000_000, put(""));
+    assertEquals("2 - - - - - 6 6 6 6", answers(store));
+  }
+
+  @Test
+  void aClockThatKeepsJumpingTakesLittleRoomAndStaysInDoubt() throws IOException {
+    Store store = storeWithClock("0 10 50 21" + " 50n 21n".repeat(500) + " 50");
+    assertEquals("2 - - - - 6 6 6 6 6", answers(store));
+    assertTrue(store.read(view -> ClockDoubts.stored(view.view())).getSerializedSize() < 2000);
+  }
+
+  @Test
+  void inDataOfAnEarlierReleaseARepeatedTimeAfterAPauseIsInDoubt() throws IOException {
+    BackupFile backup = storeWithClock("0 10 50 21 30 60").backup(all -> all);
+    Store store = new Store(backup.header().toBuilder().clearClock(), backup);
+    store.apply(START + 90_000_000, put(""), put(""));
+    assertEquals("2 - - - - 6 7 7 7 9", answers(store));
   }
 
   @ParameterizedTest

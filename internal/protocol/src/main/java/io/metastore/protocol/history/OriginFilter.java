@@ -6,6 +6,7 @@ import io.metastore.api.RevisionOrigin;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.protocol.RecordedUser;
+import io.metastore.protocol.RevisionTimes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,12 +47,22 @@ public record OriginFilter(
    * Returns the revision to look back from, which skips the changes that are too new.
    *
    * @param from the requested revision; 0 for the current one
+   * @throws RefusedException if a wrong clock leaves one of the times in doubt
    */
   public long start(Metastore store, long from) {
+    if (from != 0) {
+      return from;
+    }
+    since.ifPresent(time -> revisionAt(store, time, true));
+    return until.map(time -> revisionAt(store, time, false)).orElse(0L);
+  }
+
+  /** Returns 0 for a time in the future, and for a beginning that the history does not reach. */
+  private static long revisionAt(Metastore store, Instant time, boolean beginning) {
     try {
-      return from == 0 ? until.map(store::revisionAt).orElse(0L) : from;
+      return store.revisionAt(time);
     } catch (RefusedException e) {
-      if (e.code() != ErrorCode.FUTURE_REV) {
+      if (RevisionTimes.isInDoubt(e) || (!beginning && e.code() != ErrorCode.FUTURE_REV)) {
         throw e;
       }
       return 0;

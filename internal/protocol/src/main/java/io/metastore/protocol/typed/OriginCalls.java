@@ -77,8 +77,7 @@ record OriginCalls(BlockingCalls calls) {
           time + " is in the future" + (ahead ? "" : " by the cluster's clock: give a revision"));
     }
     if (found.getClockAhead()) {
-      throw new RefusedException(
-          ErrorCode.FUTURE_REV, RevisionTimes.clockAhead(found.getRevision()));
+      throw new RefusedException(ErrorCode.FUTURE_REV, RevisionTimes.inDoubt(found.getRevision()));
     }
     return found.getRevision();
   }

@@ -49,6 +49,13 @@ final class ClockCheck {
   private long lastMillis = Long.MAX_VALUE;
   // Earliest time after the next place.
   private long earliestMillis = Long.MAX_VALUE;
+  // The last entry that was read, and the longest pauses between entries: up to the next place,
+  // and after it. A clock that jumps ahead leaves a pause as long as its error.
+  private long seenIndex;
+  private long seenMillis;
+  private long pauseBeforeMillis;
+  private long pauseAfterMillis;
+  private boolean wasAhead;
 
   /**
    * Creates the check.
@@ -74,7 +81,7 @@ final class ClockCheck {
     long present = RevisionTimes.presentMicros(Instant.now());
     long nextMicros = EpochMicros.of(Instant.ofEpochMilli(next.getTimeMillis()));
     if (RevisionTimes.isClockAhead(point.timeMicros(), nextMicros, present)) {
-      throw new BackupException(RevisionTimes.clockAhead(revision));
+      throw new BackupException(RevisionTimes.inDoubt(revision));
     }
     List<LogPosition> snapshots = files.places();
     beginMillis = snapshots.getFirst().getTimeMillis();
@@ -86,6 +93,9 @@ final class ClockCheck {
     long latest = originMillis == 0 ? latestMillis : originMillis;
     requireOrder(latest, Math.min(lastMillis, point.timeMillis()));
     requireOrder(next.getTimeMillis(), earliestMillis);
+    if (wasAhead) {
+      throw new BackupException(RevisionTimes.inDoubt(revision));
+    }
   }
 
   /** Reads from the second snapshot before the point to the second one after it. */
@@ -125,6 +135,23 @@ final class ClockCheck {
       lastMillis = millis;
     }
     seeLater(entry.getIndex(), millis);
+    // Parts of the log may overlap.
+    if (entry.getIndex() > seenIndex && millis >= beginMillis) {
+      seeStep(entry.getIndex(), seenIndex == 0 ? 0 : millis - seenMillis);
+      seenIndex = entry.getIndex();
+      seenMillis = millis;
+    }
+  }
+
+  /** Finds a correction of a clock that had jumped ahead before the point, however long before. */
+  private void seeStep(long index, long millis) {
+    if (index <= next.getIndex()) {
+      pauseBeforeMillis = Math.max(pauseBeforeMillis, millis);
+    } else if (millis >= 0) {
+      pauseAfterMillis = Math.max(pauseAfterMillis, millis);
+    } else if (-millis > Math.max(pauseAfterMillis, RevisionTimes.STEP_MAX.toMillis())) {
+      wasAhead |= -millis <= pauseBeforeMillis;
+    }
   }
 
   private void seeLater(long index, long millis) {

@@ -83,8 +83,7 @@ public final class StoreAtPoint implements AutoCloseable {
                   EpochMicros.toInstant(found.getOldestMicros()), found.getOldestRevision()));
     }
     if (found.getClockAhead()) {
-      throw new RefusedException(
-          ErrorCode.FUTURE_REV, RevisionTimes.clockAhead(found.getRevision()));
+      throw new RefusedException(ErrorCode.FUTURE_REV, RevisionTimes.inDoubt(found.getRevision()));
     }
     return found.getRevision();
   }

@@ -28,6 +28,7 @@ import io.metastore.core.mvcc.RevisionGaps;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.mvcc.StoredDescent;
 import io.metastore.core.mvcc.VersionKey;
+import io.metastore.core.origin.ClockDoubts;
 import io.metastore.core.origin.OriginReader;
 import io.metastore.core.prefixquota.QuotaRows;
 import io.metastore.core.quota.Alarms;
@@ -71,6 +72,9 @@ public final class StoreSource implements BackupSource {
             .addAllAlarms(Alarms.list(view.view(), AlarmType.NONE))
             .addAllMembers(MemberTable.list(view.view()))
             .addAllRemovedMembers(MemberTable.removed(view.view()));
+    if (fields.getRevisionMicros() != 0) {
+      fields.setClock(ClockDoubts.stored(view.view()));
+    }
     if (QuotaRows.exist(view.view())) {
       fields.setQuotas(QuotaRows.records(view.view()));
     }
@@ -101,7 +105,7 @@ public final class StoreSource implements BackupSource {
 
   /** Returns the same backup without the origins of revisions. */
   public StoreSource withoutOrigins() {
-    return new StoreSource(view, header.toBuilder().clearRevisionMicros().build());
+    return new StoreSource(view, header.toBuilder().clearRevisionMicros().clearClock().build());
   }
 
   @Override

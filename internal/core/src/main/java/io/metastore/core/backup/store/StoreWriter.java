@@ -164,7 +164,7 @@ public final class StoreWriter implements BackupSink, AutoCloseable {
    */
   public StoreState finish() {
     StoreState state = state(header, history.keys(), alarms);
-    origins.flush(history.view());
+    origins.finishRestore(history.view(), header.getClock());
     history.finish(state);
     return state;
   }

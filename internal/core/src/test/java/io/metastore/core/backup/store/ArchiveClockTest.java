@@ -45,6 +45,7 @@ final class ArchiveClockTest {
     "P1D,       4, 4, true,  2 3 - - - - - -",
     "P1D,       4, 6, true,  2 3 - - - - - -",
     "PT140S,    4, 4, true,  2 3 - - - - 8 9",
+    "PT140S,    2, 7, true,  - - - - - - - -",
     "-P365D,    4, 4, true,  2 3 - - 6 7 8 9",
     "-P365D,    4, 5, true,  2 3 - - - 7 8 9",
     "-P365D,    4, 9, true,  2 3 - - - - - -",

@@ -61,6 +61,10 @@ final class EventSentences {
     }
     Map<String, String> fields = new HashMap<>(details);
     fields.put("self", member);
+    if (details.containsKey("member-id")) {
+      // A member that has never started has no name.
+      fields.putIfAbsent("member", "Member " + details.get("member-id"));
+    }
     if (message.equals("configuration changes")) {
       // These fields are maps, such as {n1=voter, n2=learner}.
       details.forEach(

@@ -96,7 +96,7 @@ class ClusterEventsTest {
           member answers again name=n1 member=00000000000000b2 | | $2{self} answers n1 again.
           leader elected | leader:00000000000000a1 | n1 was elected leader.
           members changed | change:REMOVE member:n3 | n3 was removed from the cluster.
-          members changed | change:REMOVE member-id:c3 | Members changed (change: REMOVE, member id: c3).
+          members changed | change:REMOVE member-id:c3 | Member c3 was removed from the cluster.
           configuration changes | from:{a=learner} to:{a=voter} | The roles change from (a as learner) to (a as voter).
           no snapshot saved | because:full next-try:soon | No snapshot saved (next try: soon). Cause: full.
           No quorum. Start them. | | No quorum. Start them.

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  *   <li>A request for a page of another origin is refused, unless the operator has listed that
  *       origin.
  *   <li>A page can make its own host's name point to this server (DNS rebinding), and then has the
- *       same origin. So without TLS, a browser may only use an address or a known name.
+ *       same origin. So without TLS, a browser may only use an address or a known name. If a
+ *       proxy has replaced the host, that holds for the name in the page's origin too.
  * </ul>
  */
 public final class AccessRules implements Endpoint {
@@ -44,7 +45,7 @@ public final class AccessRules implements Endpoint {
   public AccessRules(Set<String> hosts, Set<String> origins, Set<String> names, Endpoint next) {
     this.hosts = lowerCase(hosts.stream());
     this.origins = lowerCase(origins.stream());
-    Stream<String> ofOrigins = origins.stream().map(url -> hostname(url.replaceFirst(".*//", "")));
+    Stream<String> ofOrigins = origins.stream().map(AccessRules::hostOfOrigin);
     this.knownNames =
         lowerCase(Stream.concat(Stream.concat(hosts.stream(), names.stream()), ofOrigins));
     this.next = next;
@@ -63,6 +64,7 @@ public final class AccessRules implements Endpoint {
     HttpCall call = exchange.call();
     String host = hostname(call.header(HttpHeaderNames.HOST));
     String origin = call.header(HttpHeaderNames.ORIGIN);
+    String proxied = BrowserRequests.originBehindProxy(call);
     if (call.client().tls().isEmpty() && !hosts.isEmpty() && !lists(hosts, host)) {
       exchange.reply(
           HttpReply.text(
@@ -83,19 +85,25 @@ public final class AccessRules implements Endpoint {
                   + CORS.formatted(listed)));
     } else if (!BrowserRequests.isOfBrowser(call)) {
       pass(exchange);
+    } else if (!proxied.isEmpty() && !isKnown(hostOfOrigin(proxied))) {
+      refuseName(exchange, hostOfOrigin(proxied), proxied);
     } else if (BrowserRequests.hasVerifiedHost(exchange) || isKnown(host)) {
       // Over plain HTTP, the request for a foreign page's script or frame looks like one of ours.
       exchange.addHeader("cross-origin-resource-policy", "same-origin");
       exchange.addHeader(HttpHeaderNames.X_FRAME_OPTIONS, "DENY");
       pass(exchange);
     } else {
-      exchange.reply(
-          HttpReply.text(
-              421,
-              ("the name \"%s\" could be that of a foreign web page (DNS rebinding);"
-                      + " use the IP address. %s")
-                  .formatted(host, CORS.formatted("http://" + call.header(HttpHeaderNames.HOST)))));
+      refuseName(exchange, host, "http://" + call.header(HttpHeaderNames.HOST));
     }
+  }
+
+  private static void refuseName(HttpExchange exchange, String name, String origin) {
+    exchange.reply(
+        HttpReply.text(
+            421,
+            ("the name \"%s\" could be that of a foreign web page (DNS rebinding); use the IP"
+                    + " address, and let a proxy pass the header Host on. %s")
+                .formatted(name, CORS.formatted(origin))));
   }
 
   private void pass(HttpExchange exchange) {
@@ -123,6 +131,11 @@ public final class AccessRules implements Endpoint {
         || NetUtil.isValidIpV6Address(host)
         || host.equalsIgnoreCase("localhost")
         || lists(knownNames, host);
+  }
+
+  private static String hostOfOrigin(String origin) {
+    int start = origin.indexOf("//");
+    return hostname(start < 0 ? origin : origin.substring(start + 2));
   }
 
   /** Returns the host of a header without the port, and an IPv6 address without its brackets. */

@@ -13,6 +13,9 @@ final class BrowserRequests {
   private static final String SITE = "sec-fetch-site";
   private static final String MODE = "sec-fetch-mode";
 
+  /** Header in which the console names its origin. A page can give it any value. */
+  private static final String CLAIMED_ORIGIN = "metastore-origin";
+
   private BrowserRequests() {}
 
   /** Returns true if a request comes from a browser, even if a page has tried to hide that. */
@@ -34,17 +37,52 @@ final class BrowserRequests {
   /** Returns true if a page of another origin has caused a request. */
   static boolean isOfForeignPage(HttpExchange exchange) {
     HttpCall call = exchange.call();
-    String origin = call.header(HttpHeaderNames.ORIGIN);
     return switch (call.header(SITE)) {
       // The browser's word also holds behind a proxy that replaces the host.
       case "same-origin", "none" -> false;
-      // Libraries for WebSockets make up an origin.
-      case "" ->
-          !origin.isEmpty()
-              && !origin.endsWith("://" + call.header(HttpHeaderNames.HOST))
-              && (!exchange.asksForWebSocket() || isOfBrowser(call));
+      case "" -> hasOtherOrigin(call) && !mayBeOfOwnPage(exchange);
       default -> !followsLink(call);
     };
+  }
+
+  /**
+   * Returns the origin of the page if nothing vouches for its name: neither the browser, nor the
+   * header {@code Host}, which a proxy has replaced. Otherwise returns an empty text.
+   */
+  static String originBehindProxy(HttpCall call) {
+    return !call.headers().contains(SITE) && needsPreflight(call) && hasOtherOrigin(call)
+        ? origin(call)
+        : "";
+  }
+
+  private static String origin(HttpCall call) {
+    String origin = call.header(HttpHeaderNames.ORIGIN);
+    return origin.isEmpty() ? call.header(CLAIMED_ORIGIN) : origin;
+  }
+
+  private static boolean hasOtherOrigin(HttpCall call) {
+    String origin = origin(call);
+    return !origin.isEmpty() && !origin.endsWith("://" + call.header(HttpHeaderNames.HOST));
+  }
+
+  /** Returns true if an origin that differs from the host is no sign of a foreign page. */
+  private static boolean mayBeOfOwnPage(HttpExchange exchange) {
+    HttpCall call = exchange.call();
+    // Libraries for WebSockets make up an origin. A browser names one for each script of the
+    // console, which has no data and which it shows to no other origin.
+    return isOfBrowser(call)
+        ? needsPreflight(call) || (call.method().equals("GET") && call.rawPath().startsWith("/ui/"))
+        : exchange.asksForWebSocket();
+  }
+
+  /**
+   * Returns true if a browser sends such a request to another origin only after the server has
+   * permitted that origin. So the request of any other page is for that page's own origin.
+   */
+  private static boolean needsPreflight(HttpCall call) {
+    return call.headers().contains(CLAIMED_ORIGIN)
+        || call.method().equals("PUT")
+        || call.method().equals("DELETE");
   }
 
   /** Returns true if the response replaces the page in its tab, so that only the user sees it. */

@@ -113,6 +113,10 @@ final class AccessRulesTest {
           GET     ; 10.0.0.1:2379  ; BROWSER|origin: http://10.0.0.1:8080
           OPTIONS ; 10.0.0.1:2379  ; BROWSER|origin: http://page.example
           POST    ; 10.0.0.1:2379  ; BROWSER|origin: null
+          POST    ; own.example    ; BROWSER|origin: http://own.example:8080
+          OPTIONS ; own.example    ; BROWSER|origin: http://own.example:8080|access-control-request-method: PUT
+          GET     ; own.example    ; BROWSER|SOCKET|origin: http://own.example:8080
+          PUT     ; localhost      ; BROWSER|origin: http://localhost:8080|sec-fetch-site: same-site
           GET     ; 10.0.0.1:2379  ; BROWSER|SOCKET|origin: https://page.example
           GET     ; 10.0.0.1:2379  ; user-agent: curl|accept-language: en|SOCKET|origin: null
           """)
@@ -151,6 +155,8 @@ final class AccessRulesTest {
           PUT ; [::1]:2379       ; BROWSER|origin: http://[::1]:2379
           PUT ; OWN.example:2379 ; BROWSER|origin: http://OWN.example:2379
           GET ; 10.0.0.1:2379    ; BROWSER
+          PUT ; own.example      ; BROWSER|origin: http://own.example:8080
+          POST; 10.0.0.1:2379    ; BROWSER|origin: http://10.0.0.9|metastore-origin: http://10.0.0.9
           PUT ; upstream         ; BROWSER|origin: https://proxy.example|sec-fetch-site: same-origin
           GET ; proxy.example    ; BROWSER|SOCKET|origin: https://proxy.example
           GET ; proxy.example    ; BROWSER|sec-fetch-site: none
@@ -178,6 +184,28 @@ final class AccessRulesTest {
   void programsMayUseAnyName(String headers) {
     String response = byDefault("GET", "any.example:2379", headers);
     assertTrue(response.startsWith("HTTP/1.1 200 "), response);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      textBlock =
+          """
+          PUT ; BROWSER|origin: http://page.example:8080
+          POST; BROWSER|origin: http://page.example:8080|metastore-origin: http://own.example
+          GET ; BROWSER|metastore-origin: http://page.example:8080
+          """)
+  void anUnknownNameIsRefusedBehindAProxyThatReplacesTheHost(String method, String headers) {
+    String response = byDefault(method, "10.0.0.1:2379", headers);
+    assertTrue(response.startsWith("HTTP/1.1 421 "), response);
+    assertTrue(response.contains("add http://page.example:8080 to --cors"), response);
+  }
+
+  @Test
+  void aReboundPageGainsNothingByClaimingAListedOrigin() {
+    String request =
+        "GET / HTTP/1.1\r\nuser-agent: Mozilla/5.0\r\nhost: page.example\r\nmetastore-" + ORIGIN;
+    assertTrue(answer(Set.of("https://good.example"), request).startsWith("HTTP/1.1 421 "));
   }
 
   @Test

@@ -55,6 +55,16 @@ public final class FakeAuthStore implements AuthStore {
   }
 
   @Override
+  public CompletableFuture<Void> endToken(String token, Duration timeout) {
+    return refused();
+  }
+
+  @Override
+  public boolean hasEnded(String token) {
+    return false;
+  }
+
+  @Override
   public CompletableFuture<AuthenticateResponse> issueToken(
       String user, long checkedRevision, Duration timeout) {
     return refused();

@@ -152,12 +152,26 @@ public final class AuthFacade implements AuthStore, PublicationListener {
     } else {
       issue.setPrefix(prefix);
     }
-    return change(
-            Identity.ANONYMOUS,
-            AuthCommand.newBuilder().setIssueToken(issue).build(),
-            AuthenticateResponse.class,
-            timeout)
+    return changeTokens(issue, timeout)
         .thenApply(issued -> issued.toBuilder().setToken(prefix + issued.getToken()).build());
+  }
+
+  @Override
+  public CompletableFuture<Void> endToken(String token, Duration timeout) {
+    String digest = TokenChange.Issued.digestOf(token);
+    return changeTokens(TokenIssue.newBuilder().setPrefixDigest(digest), timeout)
+        .thenAccept(_ -> {});
+  }
+
+  @Override
+  public boolean hasEnded(String token) {
+    return tokens.hasEnded(token);
+  }
+
+  private CompletableFuture<AuthenticateResponse> changeTokens(
+      TokenIssue.Builder issue, Duration timeout) {
+    AuthCommand command = AuthCommand.newBuilder().setIssueToken(issue).build();
+    return change(Identity.ANONYMOUS, command, AuthenticateResponse.class, timeout);
   }
 
   private String prefix() {

@@ -41,6 +41,9 @@ import org.slf4j.LoggerFactory;
  * <p>As in etcd, a stale token may still administer, so that one login serves for several changes.
  * The further claim {@code credential} ends that when the user's password is replaced.
  *
+ * <p>The claim {@code jti} makes each token unique, so that one can end without the others. Members
+ * remember the ended ones only in memory.
+ *
  * <p>Thread-safe. A signature takes up to a millisecond of processor time on the calling thread.
  */
 public final class SignedTokens implements Tokens {
@@ -59,9 +62,13 @@ public final class SignedTokens implements Tokens {
   private final Cache<ByteString, Claims> verified =
       CacheBuilder.newBuilder().maximumSize(VERIFIED_MAX).build();
 
-  /** Contents of a token whose signature is right. */
+  /**
+   * Contents of a token whose signature is right.
+   *
+   * @param id see {@link #idOf}
+   */
   private record Claims(
-      Identity identity, @Nullable String credential, Instant start, Instant end) {
+      String id, Identity identity, @Nullable String credential, Instant start, Instant end) {
     boolean isValidAt(Instant time) {
       return time.isBefore(end) && !time.isBefore(start);
     }
@@ -87,7 +94,7 @@ public final class SignedTokens implements Tokens {
       }
       verified.put(digest, claims);
     }
-    if (!claims.isValidAt(clock.instant())) {
+    if (!claims.isValidAt(clock.instant()) || auth.hasEnded(claims.id())) {
       return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.INVALID_AUTH_TOKEN));
     }
     Identity identity = claims.identity();
@@ -145,6 +152,7 @@ public final class SignedTokens implements Tokens {
     NumericDate start = claims.getNotBefore();
     NumericDate end = claims.getExpirationTime();
     return new Claims(
+        idOf(token),
         new Identity(user, revision.longValue(), true),
         claims.getClaimValue(CREDENTIAL, String.class),
         start == null ? Instant.MIN : Instant.ofEpochSecond(start.getValue()),
@@ -166,8 +174,20 @@ public final class SignedTokens implements Tokens {
     return auth.status().thenApply(status -> response(token, checkedRevision, status));
   }
 
+  @Override
+  public CompletableFuture<Void> endToken(String token, Duration timeout) {
+    return auth.endToken(idOf(token), timeout);
+  }
+
+  /** Returns a digest of the signed part. A holder can change the signature, and keep it valid. */
+  private static String idOf(String token) {
+    String signed = token.substring(0, token.lastIndexOf('.'));
+    return HexFormat.of().formatHex(TokenDigest.of(signed).toByteArray());
+  }
+
   private String sign(String user, long revision) throws JoseException {
     JwtClaims claims = new JwtClaims();
+    claims.setGeneratedJwtId();
     claims.setClaim(USER, user);
     claims.setClaim(REVISION, revision);
     credential(auth.state(), user).ifPresent(digest -> claims.setClaim(CREDENTIAL, digest));

@@ -236,9 +236,19 @@ record Callers(
   }
 
   private CompletableFuture<Identity> userOf(String token) {
-    return credentials
-        .tokens()
-        .identify(token.startsWith(BEARER) ? token.substring(BEARER.length()) : token);
+    return credentials.tokens().identify(withoutScheme(token));
+  }
+
+  private static String withoutScheme(String token) {
+    return token.startsWith(BEARER) ? token.substring(BEARER.length()) : token;
+  }
+
+  /** Ends the token that has identified the caller, if a token has. */
+  CompletableFuture<Void> signOut(Identity caller, Metadata headers, Duration timeout) {
+    String token = token(headers);
+    return token == null || caller.user().isEmpty()
+        ? CompletableFuture.completedFuture(null)
+        : credentials.tokens().endToken(withoutScheme(token), timeout);
   }
 
   /** Returns the name that a call has sent with a password; null if it has sent none. */

@@ -12,6 +12,7 @@ import io.metastore.core.message.CallerReport;
 import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.KeyInterval;
 import io.metastore.core.message.OverviewRequest;
+import io.metastore.core.message.SignOutResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +40,14 @@ final class OverviewService {
             .callers()
             .requiring(
                 Permissions::requireUser, (caller, request, timeout) -> cluster(request, timeout)));
+    methods.addQueued(
+        OverviewGrpc.getSignOutMethod(),
+        call ->
+            (caller, request, timeout) ->
+                methods
+                    .callers()
+                    .signOut(caller, call.headers, timeout)
+                    .thenApply(_ -> SignOutResponse.getDefaultInstance()));
     methods.addOperation(
         ClusterOperation.TOP,
         OverviewGrpc.getTrafficMethod(),

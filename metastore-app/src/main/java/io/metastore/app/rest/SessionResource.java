@@ -20,6 +20,12 @@ final class SessionResource {
         caller -> ResponseJson.object(row(caller)));
   }
 
+  /** Answers DELETE, which ends the request's token. */
+  static void end(ApiRequest request) {
+    request.parameters().only();
+    request.change(204, OverviewGrpc.getSignOutMethod(), OverviewRequest.getDefaultInstance());
+  }
+
   private static OutputRow row(CallerReport caller) {
     return new OutputRow()
         .with("authentication", caller.getAuthentication())

@@ -124,12 +124,14 @@ final class SignedTokensTest {
   }
 
   @Test
-  @DisplayName("67: the claims of a token are those of etcd")
+  @DisplayName("67: the claims of a token are those of etcd, and a random id")
   void claimsAreThoseOfEtcd() throws Exception {
     String[] parts = issue(tokens(secret("s"))).split("\\.", -1);
     assertEquals(3, parts.length);
     assertEquals("{\"alg\":\"HS256\",\"typ\":\"JWT\"}", decoded(parts[0]));
-    assertEquals("{\"username\":\"alice\",\"revision\":1,\"exp\":1800000300}", decoded(parts[1]));
+    assertEquals(
+        "{\"jti\":\"ID\",\"username\":\"alice\",\"revision\":1,\"exp\":1800000300}",
+        decoded(parts[1]).replaceFirst("[\\w-]{22}", "ID"));
   }
 
   private static String decoded(String part) {

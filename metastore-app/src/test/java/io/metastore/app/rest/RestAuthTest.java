@@ -4,9 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Test of the HTTP API with authentication on. */
 final class RestAuthTest {
@@ -23,6 +28,26 @@ final class RestAuthTest {
     int start = login.indexOf("\"token\":\"") + 9;
     String token = login.substring(start, login.indexOf('"', start));
     return new String[] {"authorization", "Bearer " + token};
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSignOutEndsOnlyItsOwnToken(boolean signed) throws Exception {
+    Path key = Files.writeString(folder.resolve("key"), "k".repeat(32));
+    String kind = signed ? "jwt,sign-method=HS256,priv-key=" + key : "simple";
+    Path data = Files.createDirectory(folder.resolve("data"));
+    try (RestServer server = new RestServer(data, Map.of("auth-token", List.of(kind)))) {
+      server.sendText("POST", "/users", "name=root&password=p");
+      server.send("POST", "/users/root?grant=root");
+      auth(server, "enable", "{}");
+      String[] ended = token(server, "root");
+      String[] other = token(server, "root");
+      assertEquals(204, server.send("DELETE", "/session", ended).status());
+      assertEquals(401, server.sendText("PUT", "/kv/a", "x", ended).status());
+      assertEquals(401, server.send("GET", "/session", ended[0], ended[1] + "=").status());
+      assertEquals(401, server.send("DELETE", "/session", ended).status());
+      assertEquals(204, server.sendText("PUT", "/kv/a", "x", other).status());
+    }
   }
 
   @Test

@@ -94,12 +94,16 @@ public final class AuthCommands {
   }
 
   /**
-   * Issues a token. It is refused if users or roles have changed since the password was checked,
+   * Issues or ends a token. A new one is refused if users or roles have changed since the password was checked,
    * because the password may be another one now.
    */
   private static Message.Builder issue(AuthLedger ledger, TokenIssue issue, long index) {
     if (!ledger.state().enabled()) {
       throw MetastoreException.of(ErrorCode.AUTH_NOT_ENABLED);
+    }
+    if (issue.getCheckedRevision() == 0 && !issue.getPrefixDigest().isEmpty()) {
+      ledger.addTokenChange(new TokenChange.Ended(issue.getPrefixDigest()));
+      return AuthenticateResponse.newBuilder();
     }
     if (issue.getCheckedRevision() != ledger.state().revision()) {
       throw MetastoreException.of(ErrorCode.AUTH_OLD_REVISION);

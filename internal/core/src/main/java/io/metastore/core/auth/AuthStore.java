@@ -44,6 +44,9 @@ public interface AuthStore extends Tokens {
   <R extends Message> CompletableFuture<R> change(
       Identity caller, AuthCommand command, Class<R> responseType, Duration timeout);
 
+  /** Returns true if this member remembers that {@link #endToken} was called with a text. */
+  boolean hasEnded(String token);
+
   /** Returns whether authentication is on, and the auth revision. Needs no user. */
   CompletableFuture<AuthStatusResponse> status();
 

@@ -24,6 +24,13 @@ public sealed interface TokenChange {
     }
   }
 
+  /**
+   * The holder of a token has signed out.
+   *
+   * @param digest see {@link Issued#digestOf}
+   */
+  record Ended(String digest) implements TokenChange {}
+
   /** The user was deleted or has a new password. All tokens of this user are invalid. */
   record Dropped(String user) implements TokenChange {}
 

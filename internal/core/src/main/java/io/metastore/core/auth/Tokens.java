@@ -28,4 +28,7 @@ public interface Tokens {
    */
   CompletableFuture<AuthenticateResponse> issueToken(
       String user, long checkedRevision, Duration timeout);
+
+  /** Makes all members refuse a token that {@link #identify} has accepted. Needs a quorum. */
+  CompletableFuture<Void> endToken(String token, Duration timeout);
 }

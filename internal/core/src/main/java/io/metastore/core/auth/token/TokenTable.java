@@ -2,12 +2,15 @@ package io.metastore.core.auth.token;
 
 import io.metastore.core.auth.TokenChange;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -34,6 +37,10 @@ public final class TokenTable {
   private final LongSupplier nanoTime;
   private final LongSupplier lagNanos;
   private final Map<String, Token> tokens = new ConcurrentHashMap<>();
+  // Digests of the newest tokens that have ended without being in the table, such as signed ones.
+  private final Set<String> ended = ConcurrentHashMap.newKeySet();
+  // The same, the oldest first. The apply thread owns it.
+  private final Queue<String> endedInOrder = new ArrayDeque<>();
   private final AtomicLong nextSweep;
   private final long ttlNanos;
   private final long tokensMax;
@@ -61,11 +68,26 @@ public final class TokenTable {
     for (TokenChange change : changes) {
       switch (change) {
         case TokenChange.Issued issued -> issue(issued);
+        case TokenChange.Ended(String digest) -> end(digest);
         case TokenChange.Dropped dropped ->
             tokens.values().removeIf(token -> token.user().equals(dropped.user()));
         case TokenChange.AllDropped() -> tokens.clear();
       }
     }
+  }
+
+  private void end(String digest) {
+    if (tokens.remove(digest) == null && ended.add(digest)) {
+      endedInOrder.add(digest);
+      if (endedInOrder.size() > tokensMax) {
+        ended.remove(endedInOrder.remove());
+      }
+    }
+  }
+
+  /** Returns true if a token that this table has never had is among those that ended last. */
+  public boolean hasEnded(String token) {
+    return !ended.isEmpty() && ended.contains(TokenChange.Issued.digestOf(token));
   }
 
   private void issue(TokenChange.Issued issued) {

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  *   <li>A request for a page of another origin is refused, unless the operator has listed that
  *       origin.
  *   <li>A page can make its own host's name point to this server (DNS rebinding), and then has the
- *       same origin. So without TLS, a browser may only use an address or a known name. If a
- *       proxy has replaced the host, that holds for the name in the page's origin too.
+ *       same origin. So without TLS, a browser may only use an address or a known name. If a proxy
+ *       has replaced the host, that holds for the name in the page's origin too.
  * </ul>
  */
 public final class AccessRules implements Endpoint {

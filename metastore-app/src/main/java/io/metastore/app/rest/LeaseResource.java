@@ -19,9 +19,9 @@ final class LeaseResource {
 
   /** Lists the leases. */
   static void list(ApiRequest request) {
-    Parameters parameters = request.parameters().only("details", "limit");
-    if (parameters.flag("details", parameters.hasAny("limit"))) {
-      LeaseSurvey.list(request, parameters.limit());
+    Parameters parameters = request.parameters().only("details", "limit", "from", "text");
+    if (parameters.flag("details", parameters.hasAny("limit", "from", "text"))) {
+      LeaseSurvey.list(request, parameters);
       return;
     }
     request.answer(

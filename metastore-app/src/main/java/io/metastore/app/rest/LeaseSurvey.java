@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.Optional;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Leases with their keys, as far as a client may see them.
@@ -21,69 +23,43 @@ import java.util.function.Consumer;
  * any other client the leases are found by a bounded scan of the keys that it may read.
  */
 final class LeaseSurvey {
-  /** Header of a list that a limit has cut short. */
-  private static final Map<String, String> INCOMPLETE = Map.of("metastore-incomplete", "true");
+  /** Number of leases that one request asks about. Each takes a call of the leader. */
+  static final int LEASES_MAX = 1000;
 
   private static final int KEYS_SHOWN_MAX = 10;
 
-  private LeaseSurvey() {}
+  private final CallerStore store;
+  private final int limit;
+  private final long from;
+  private final SearchText text;
+
+  private LeaseSurvey(CallerStore store, int limit, long from, SearchText text) {
+    this.store = store;
+    this.limit = limit;
+    this.from = from;
+    this.text = text;
+  }
 
   /**
-   * Lease that still runs.
+   * Lease that may have ended.
    *
    * @param keys its keys that the client may read
    */
   record Found(LeaseTimeToLiveResponse times, List<Bytes> keys) {}
 
   /** Answers GET {@code /leases?details}. */
-  static void list(ApiRequest request, int limit) {
-    request.work(
-        store -> {
-          List<OutputRow> rows = new ArrayList<>();
-          boolean complete = visit(store, limit, lease -> rows.add(row(store, lease)));
-          return mark(ResponseJson.list(rows, row -> row), complete);
-        });
+  static void list(ApiRequest request, Parameters parameters) {
+    int limit = parameters.limit();
+    long from = parameters.id("from");
+    SearchText text = SearchText.of(parameters);
+    request.work(store -> new LeaseSurvey(store, limit, from, text).list());
   }
 
-  /** Adds the header that says that a list is incomplete, if it is. */
-  static HttpReply mark(HttpReply list, boolean complete) {
-    return complete ? list : list.with(INCOMPLETE);
+  private HttpReply list() {
+    return ids(store).map(ids -> page(ids, id -> find(store, id), true)).orElseGet(this::readable);
   }
 
-  private static OutputRow row(CallerStore store, Found lease) {
-
-    List<Bytes> shown = lease.keys().stream().limit(KEYS_SHOWN_MAX).map(store::keep).toList();
-    return LeaseResource.row(lease.times())
-        .with("key_count", lease.keys().size())
-        .with("keys", ResponseJson.keys(shown));
-  }
-
-  /** Passes at most so many leases to a visitor. Returns false if there may be more. */
-  static boolean visit(CallerStore store, int limit, Consumer<Found> visitor) {
-    List<Long> ids;
-    try {
-      ids = store.typed().leases();
-    } catch (MetastoreException e) {
-      if (e.code() != ErrorCode.PERMISSION_DENIED) {
-        throw e;
-      }
-      return visitReadable(store, limit, visitor);
-    }
-    int keysRead = 0;
-    int visited = 0;
-    for (; visited < Math.min(limit, ids.size()) && keysRead < ScanBudget.KEYS_MAX; visited++) {
-      LeaseTimeToLiveResponse lease = ask(store, ids.get(visited), true);
-      keysRead += lease.getKeysCount();
-      if (lease.getTTL() >= 0) {
-        List<Bytes> keys =
-            lease.getKeysList().stream().map(key -> Bytes.copyOf(key.toByteArray())).toList();
-        visitor.accept(new Found(lease.toBuilder().clearKeys().build(), keys));
-      }
-    }
-    return visited == ids.size();
-  }
-
-  private static boolean visitReadable(CallerStore store, int limit, Consumer<Found> visitor) {
+  private HttpReply readable() {
     Map<Long, List<Bytes>> keys = new LinkedHashMap<>();
     ScanBudget budget = new ScanBudget();
     // With the values, because a read of keys only leaves out their leases.
@@ -96,16 +72,80 @@ final class LeaseSurvey {
                 entry -> {
                   budget.spend(entry);
                   if (entry.lease() != 0) {
-                    keys.computeIfAbsent(entry.lease(), id -> new ArrayList<>()).add(entry.key());
+                    keys.computeIfAbsent(entry.lease(), _ -> new ArrayList<>()).add(entry.key());
                   }
-                  return keys.size() <= limit && budget.hasRoom();
+                  return budget.hasRoom();
                 });
-    keys.entrySet().stream()
-        .limit(limit)
-        .map(lease -> new Found(ask(store, lease.getKey(), false), lease.getValue()))
-        .filter(lease -> lease.times().getTTL() >= 0)
-        .forEach(visitor);
-    return complete;
+    return page(
+        List.copyOf(keys.keySet()),
+        id -> new Found(ask(store, id, false), keys.getOrDefault(id, List.of())),
+        complete);
+  }
+
+  private HttpReply page(List<Long> known, LongFunction<Found> finder, boolean knowsAll) {
+    // Each renewal changes the order in which leases end, so pages go by the ids.
+    List<Long> ids =
+        from == 0
+            ? known
+            : known.stream()
+                .filter(id -> Long.compareUnsigned(id, from) >= 0)
+                .sorted(Long::compareUnsigned)
+                .toList();
+    List<OutputRow> rows = new ArrayList<>();
+    int keysRead = 0;
+    int asked = 0;
+    while (asked < Math.min(LEASES_MAX, ids.size())
+        && rows.size() < limit
+        && keysRead < ScanBudget.KEYS_MAX) {
+      long id = ids.get(asked++);
+      Found lease = finder.apply(id);
+      keysRead += lease.keys().size();
+      if (lease.times().getTTL() >= 0
+          && (text.isIn(Bytes.of(ResponseJson.id(id)))
+              || lease.keys().stream().anyMatch(text::isIn))) {
+        rows.add(row(lease));
+      }
+    }
+    boolean more = asked < ids.size();
+    String next = more && from != 0 ? ResponseJson.id(ids.get(asked)) : null;
+    return mark(ResponseJson.list(rows, row -> row), knowsAll && !more, next);
+  }
+
+  /**
+   * Adds the headers of a list that a limit has cut short.
+   *
+   * @param next where the next page begins, percent-encoded; null if there is none
+   */
+  static HttpReply mark(HttpReply list, boolean complete, @Nullable String next) {
+    HttpReply marked = complete ? list : list.with(Map.of("metastore-incomplete", "true"));
+    return next == null ? marked : marked.with(Map.of("metastore-next", next));
+  }
+
+  private OutputRow row(Found lease) {
+    List<Bytes> shown = lease.keys().stream().limit(KEYS_SHOWN_MAX).map(store::keep).toList();
+    return LeaseResource.row(lease.times())
+        .with("key_count", lease.keys().size())
+        .with("keys", ResponseJson.keys(shown));
+  }
+
+  /** Returns the ids of all leases; empty if the client may not list them. */
+  static Optional<List<Long>> ids(CallerStore store) {
+    try {
+      return Optional.of(store.typed().leases());
+    } catch (MetastoreException e) {
+      if (e.code() != ErrorCode.PERMISSION_DENIED) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** Reads a lease with all its keys. */
+  static Found find(CallerStore store, long id) {
+    LeaseTimeToLiveResponse lease = ask(store, id, true);
+    List<Bytes> keys =
+        lease.getKeysList().stream().map(key -> Bytes.copyOf(key.toByteArray())).toList();
+    return new Found(lease.toBuilder().clearKeys().build(), keys);
   }
 
   private static LeaseTimeToLiveResponse ask(CallerStore store, long id, boolean keys) {

@@ -10,62 +10,48 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.http.HttpReply;
 import io.metastore.tools.terminal.OutputRow;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeSet;
 
-/**
- * Resource {@code /locks}: all locks and elections. The store has no list of them, so they are
- * found by their keys, which end in a slash and the id of their own lease.
- */
+/** Resource {@code /locks}: the locks and elections, with their holders and waiters. */
 final class LockSurvey {
-  private static final int LEASES_MAX = 1000;
   private static final int PLACES_MAX = 100;
   private static final int VALUE_BYTES_MAX = 256;
+
+  /** A longer key does not fit into the address of the next page. */
+  private static final int NEXT_BYTES_MAX = 1024;
 
   private LockSurvey() {}
 
   /** Answers GET. */
   static void list(ApiRequest request) {
-    int limit = request.parameters().only("limit").limit();
-    request.work(store -> list(store, limit));
+    Parameters parameters = request.parameters().only("limit", "after", "text");
+    int limit = parameters.limit();
+    Bytes after = parameters.key("after");
+    SearchText text = SearchText.of(parameters);
+    request.work(store -> list(store, new LockNames(store, text, after, limit).find()));
   }
 
-  private static HttpReply list(CallerStore store, int limit) {
-    NavigableSet<Bytes> names = new TreeSet<>();
-    boolean complete =
-        LeaseSurvey.visit(
-            store,
-            LEASES_MAX,
-            lease ->
-                lease
-                    .keys()
-                    .forEach(
-                        key ->
-                            name(key, lease.times().getID())
-                                .map(store::keep)
-                                .ifPresent(names::add)));
+  private static HttpReply list(CallerStore store, LockNames.Page page) {
     LockHandovers handovers = new LockHandovers(store.typed());
     List<HeldLock> locks =
-        names.stream().limit(limit).flatMap(name -> read(store, handovers, name).stream()).toList();
-    complete &= locks.stream().allMatch(lock -> lock.queue().size() <= PLACES_MAX);
+        page.names().stream().flatMap(name -> read(store, handovers, name).stream()).toList();
     return LeaseSurvey.mark(
-        ResponseJson.list(locks, LockSurvey::row), complete && names.size() <= limit);
+        ResponseJson.list(locks, LockSurvey::row),
+        page.next().isEmpty() && locks.stream().allMatch(lock -> lock.queue().size() <= PLACES_MAX),
+        page.next()
+            .filter(key -> key.size() <= NEXT_BYTES_MAX)
+            .map(LockSurvey::encoded)
+            .orElse(null));
   }
 
-  /** Returns the name of the lock that a key of a lease belongs to; empty if it is another key. */
-  private static Optional<Bytes> name(Bytes key, long lease) {
-    byte[] bytes = key.toByteArray();
-    // As in Go, a negative id is written with a minus sign.
-    byte[] suffix = Bytes.of("/" + Long.toString(lease, 16)).toByteArray();
-    int end = bytes.length - suffix.length;
-    return end > 0 && Arrays.equals(bytes, end, bytes.length, suffix, 0, suffix.length)
-        ? Optional.of(Bytes.copyOf(Arrays.copyOf(bytes, end)))
-        : Optional.empty();
+  private static String encoded(Bytes key) {
+    String bytes = new String(key.toByteArray(), StandardCharsets.ISO_8859_1);
+    return URLEncoder.encode(bytes, StandardCharsets.ISO_8859_1).replace("+", "%20");
   }
 
   /** Holder or waiter. */

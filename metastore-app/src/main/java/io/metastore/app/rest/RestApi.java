@@ -63,7 +63,8 @@ public final class RestApi implements Endpoint {
           Route.of("/cluster", Map.of("GET", ClusterResource::read)),
           Route.of("/events", Map.of("GET", EventResource::list)),
           Route.of("/top", Map.of("GET", TrafficResource::read)),
-          Route.of("/session", Map.of("GET", SessionResource::read, "DELETE", SessionResource::end)),
+          Route.of(
+              "/session", Map.of("GET", SessionResource::read, "DELETE", SessionResource::end)),
           Route.of("/users", Map.of("GET", UserResource::list, "POST", UserResource::add)),
           Route.of(
               "/users/{name}",

@@ -7,14 +7,13 @@ import io.metastore.protocol.history.ReadableKeys;
 import io.metastore.tools.terminal.OutputRow;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Resource {@code /search/{key}}: the keys with a prefix that contain a text, in any case. One
  * request reads a {@link ScanBudget} at most, and says where the next one continues.
  */
 final class SearchResource {
-  private final String text;
+  private final SearchText text;
   private final boolean values;
   private final int limit;
   private final ScanBudget budget = new ScanBudget();
@@ -24,7 +23,7 @@ final class SearchResource {
 
   private SearchResource(Parameters parameters) {
     parameters.require("text", "the text that the keys must contain");
-    text = parameters.bytes("text").toStringUtf8().toLowerCase(Locale.ROOT);
+    text = SearchText.of(parameters);
     values = parameters.flag("values");
     limit = parameters.limit();
   }
@@ -56,13 +55,9 @@ final class SearchResource {
   private boolean visit(CallerStore store, KeyValue entry) {
     budget.spend(entry);
     last = entry.key();
-    if (contains(entry.key()) || contains(entry.value())) {
+    if (text.isIn(entry.key()) || text.isIn(entry.value())) {
       found.add(store.keep(entry.key()));
     }
     return found.size() < limit && budget.hasRoom();
-  }
-
-  private boolean contains(Bytes bytes) {
-    return bytes.utf8().toLowerCase(Locale.ROOT).contains(text);
   }
 }

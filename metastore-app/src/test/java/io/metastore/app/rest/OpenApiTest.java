@@ -223,7 +223,8 @@ final class OpenApiTest {
     for (String target :
         List.of(
             "/leases?details&limit=1",
-            "/locks?limit=1",
+            "/leases?from=1&text=a&limit=1",
+            "/locks?limit=1&after=h&text=h",
             "/tree/h/?limit=2",
             "/usage/",
             "/search/?text=a&limit=1",
@@ -240,6 +241,7 @@ final class OpenApiTest {
             "/session")) {
       check(document, server, 200, "GET " + target, none);
     }
+    check(document, server, 204, "DELETE /session", none);
     check(document, server, 200, "POST /diff/h/a?value=%ff", none);
     check(document, server, 409, "POST /restore/h/a?revision=" + at + "&base=" + (at + 1), none);
     check(document, server, 200, "POST /restore/h/a?revision=" + at, none);

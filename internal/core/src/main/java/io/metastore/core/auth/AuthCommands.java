@@ -94,8 +94,8 @@ public final class AuthCommands {
   }
 
   /**
-   * Issues or ends a token. A new one is refused if users or roles have changed since the password was checked,
-   * because the password may be another one now.
+   * Issues or ends a token. A new one is refused if users or roles have changed since the password
+   * was checked, because the password may be another one now.
    */
   private static Message.Builder issue(AuthLedger ledger, TokenIssue issue, long index) {
     if (!ledger.state().enabled()) {

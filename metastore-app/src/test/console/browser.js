@@ -15,6 +15,7 @@ export const members = process.env.MEMBERS.split(',');
 
 const browser = await chromium.launch({
   executablePath: process.env.CHROMIUM,
+  args: ['--host-resolver-rules=MAP *.example 127.0.0.1', '--no-proxy-server'],
   ignoreDefaultArgs: ['--disable-back-forward-cache'],
 });
 const http = await request.newContext({ ignoreHTTPSErrors: true, timeout: PATIENCE_MILLIS });

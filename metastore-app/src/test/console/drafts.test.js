@@ -119,3 +119,16 @@ test('an edit and a form outlast a login, and another user does not see them', a
   await link(page, 'Go on editing').click();
   assert.equal(await value(page).inputValue(), 'only for bob');
 });
+
+test('signing out ends the token on every member', async (t) => {
+  const page = await open(t, `${first}/ui/`);
+  await signIn(page, 'bob');
+  const headers = { authorization: `Bearer ${await page.evaluate(() => sessionStorage.getItem('metastore-token'))}` };
+  // A read of a key waits until the member has applied the log.
+  const status = async (member, path) => (await fetch(`${member}/${path}`, { headers })).status;
+  const statuses = () =>
+    Promise.all(members.map((member) => status(member, 'kv/app/other').then(() => status(member, 'session'))));
+  assert.deepEqual(await statuses(), [200, 200, 200]);
+  await Promise.all([page.waitForResponse((answer) => answer.request().method() === 'DELETE'), button(page, 'Sign out').click()]);
+  assert.deepEqual(await statuses(), [401, 401, 401]);
+});

@@ -61,6 +61,15 @@ test('signing out needs no answer of the member', async (t) => {
   });
 });
 
+test('signing out also signs out a copy of the tab', async (t) => {
+  const page = await reading(t);
+  const [copy] = await Promise.all([page.waitForEvent('popup'), page.evaluate(() => void window.open(location.href))]);
+  await see(copy.locator('pre'), 'salaries');
+  await button(page, 'Sign out').click();
+  await see(copy, 'Sign in to MetaStore');
+  assert.doesNotMatch(await traces(copy), /vault|salaries/);
+});
+
 test('Back does not bring back the page of a user who has signed out', async (t) => {
   const page = await reading(t);
   // Headless Chromium keeps no pages for Back, so the test sends the events of that cache.

@@ -54,6 +54,15 @@ test('a value keeps the bytes that were pasted, uploaded or copied', async (t) =
   await page.keyboard.press('Control+C');
   assert.equal(await page.evaluate(() => navigator.clipboard.readText()), 'a\r\nb');
 
+  await page.evaluate(() => navigator.clipboard.writeText('c\nd'));
+  await button(page, 'Edit').click();
+  await page.keyboard.press('Control+A');
+  await paste();
+  await button(page, 'Review and save…').click();
+  await button(page, 'Save').click();
+  await see(page.locator('pre'), 'c');
+  assert.equal(`${await read('new/pasted')}`, 'c\nd');
+
   const chosen = async () => {
     await page.getByLabel('Value').fill('a\nb');
     for (const format of ['Text with CRLF', 'Hex']) await page.getByLabel('Format').selectOption(format);

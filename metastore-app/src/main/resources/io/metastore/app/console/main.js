@@ -1,10 +1,11 @@
 // Frame of the console: the session, the navigation, and the page that the address names.
 
-import { dropLogin, dropToken, get, hasStatus, hasToken } from './core/api.js';
+import { dropLogin, dropToken, endToken, get, hasStatus, hasToken, onTokenEnded } from './core/api.js';
 import { fromText, label } from './core/bytes.js';
 import { dropDrafts, useDrafts } from './core/drafts.js';
-import { useLoad, useTick } from './core/load.js';
+import { retry, useLoad, useTick } from './core/load.js';
 import { html, render, useEffect, useLayoutEffect, useRef, useState } from './core/preact.js';
+import { useFullQuotas } from './core/quotas.js';
 import { endVisit, link, useRoute, visitNumber } from './core/route.js';
 import { AppContext } from './core/session.js';
 import { AccessPage } from './pages/access.js';
@@ -65,8 +66,17 @@ function show() {
 /** Needs no answer of the member, which may hang. */
 function signOut() {
   hide();
+  endToken();
+  endVisit();
+  show();
+}
+
+/** Follows a sign-out in another tab. That tab could not ask about this one's typed text, which waits for its user. */
+function followSignOut() {
+  hide();
   dropToken();
   endVisit();
+  shownVisit = visitNumber();
   show();
 }
 
@@ -126,6 +136,9 @@ function useSession() {
     refused.current ? `login ${logins}` : tick,
   );
   refused.current = hasStatus(error, 401) || hasStatus(error, 403);
+  useEffect(() => {
+    if (!error) retry();
+  }, [!error]);
   const signedIn = () => setLogins(logins + 1);
   return { session: data, error, refused: refused.current, reload, signedIn };
 }
@@ -138,13 +151,15 @@ function Console() {
   const isSignedOut = !session && visitNumber() > 0 && !hasToken();
   const needsLogin = refused || page === 'login' || isSignedOut;
   const subject = needsLogin ? '' : label(place.key ?? place.prefix ?? '');
+  const quotas = useFullQuotas(needsLogin ? undefined : session, report.changes);
+  const dismiss = () => setReport((last) => ({ ...last, message: null }));
   const lastUser = useRef('');
   useLayoutEffect(() => {
+    dismiss();
     if (!session?.user) return;
     if (lastUser.current && lastUser.current !== session.user) {
       endVisit();
       shownVisit = visitNumber(); // the former user has not signed out, and may come back for the typed text
-      setReport((last) => ({ ...last, message: null }));
     }
     lastUser.current = session.user;
   }, [session?.user]);
@@ -152,7 +167,7 @@ function Console() {
     document.title = [subject, needsLogin ? 'Sign in' : title, 'MetaStore'].filter(Boolean).join(' · ');
   }, [subject, title, needsLogin]);
   useEffect(() => {
-    const timer = setTimeout(() => setReport((last) => ({ ...last, message: null })), MESSAGE_MILLIS);
+    const timer = setTimeout(dismiss, MESSAGE_MILLIS);
     return () => clearTimeout(timer);
   }, [report.changes]);
 
@@ -160,6 +175,9 @@ function Console() {
   if (!session) return login || (error && html`<main class="login"><${Failure} error=${error} /></main>`);
   const app = {
     session,
+    quotas,
+    dismiss,
+    changes: report.changes,
     pulse: JSON.stringify([session.revision, session.readable, report.changes, !error]),
     changed(/** @type {View} */ message) {
       setReport((last) => ({ changes: last.changes + 1, message }));
@@ -180,7 +198,7 @@ function Console() {
             ${report.message &&
             html`<div class="toast">
               <span>${report.message}</span>
-              <button class="quiet" onClick=${() => setReport({ ...report, message: null })}>Dismiss</button>
+              <button class="quiet" onClick=${dismiss}>Dismiss</button>
             </div>`}
           </div>
         </main>
@@ -194,4 +212,5 @@ if (theme) document.documentElement.dataset.theme = theme;
 // The button Back brings a page back as it was left, even if the user has signed out on a later page.
 addEventListener('pagehide', hide);
 addEventListener('pageshow', (event) => event.persisted && show());
+onTokenEnded(followSignOut);
 show();

@@ -115,6 +115,13 @@ final class ConsoleIT {
     run("quotas.test.js");
   }
 
+  @Test
+  void withLongListsAndBehindAProxy() throws Exception {
+    startOne();
+    run("lists.test.js");
+    run("proxies.test.js");
+  }
+
   private void startOne() throws Exception {
     int port = FreePorts.next();
     members.add(
@@ -123,6 +130,7 @@ final class ConsoleIT {
             port,
             Map.of(),
             "--name=n1",
+            "--cors=http://store.example",
             "--request-timeout=60000",
             "--bcrypt-cost=4",
             "--storage=memory"));

@@ -1,6 +1,6 @@
 // Client of the member's HTTP API (openapi.json).
 
-import { encode, fromText, toArray } from './bytes.js';
+import { decode, encode, fromText, toArray } from './bytes.js';
 
 /** @import {Bytes} from './bytes.js' */
 /** @typedef {Record<string, Bytes | number | boolean | undefined>} Parameters */
@@ -17,6 +17,9 @@ import { encode, fromText, toArray } from './bytes.js';
 const TOKEN = 'metastore-token';
 const REPORT_MILLIS_MAX = 10_000;
 const BYTE_FIELDS = new Set(['key', 'value', 'end', 'range_end', 'next', 'after', 'text', 'name', 'prefix']);
+/** A foreign page cannot send the second header. By it, the member knows its own page behind a proxy. */
+const HEADERS = { accept: 'application/json', 'metastore-origin': location.origin };
+const GATEWAY_STATUSES = [502, 504];
 /** The reports that take a password in place of a token. */
 const REPORTS = /^\.\.\/(session|cluster|events)\b/;
 
@@ -28,6 +31,7 @@ const REPORTS = /^\.\.\/(session|cluster|events)\b/;
 let pending;
 /** Ends the changes of a user who signs out, so that no late answer shows up. */
 let changes = new AbortController();
+const signOuts = new BroadcastChannel('metastore-sign-out');
 
 /** Refusal by the member. The status is 0 if the member did not answer. */
 export class Refusal extends Error {
@@ -93,14 +97,21 @@ export async function send(url, options = {}) {
 
 /** @param {string} url @param {Options} options @param {string | null} [authorization] */
 async function request(url, options, authorization) {
-  const headers = { accept: 'application/json', ...(authorization ? { authorization } : {}), ...options.headers };
+  const headers = { ...HEADERS, ...(authorization ? { authorization } : {}), ...options.headers };
+  const isChange = options.method === 'PUT' || options.method === 'DELETE';
+  const unanswered = (/** @type {string} */ cause) =>
+    new Refusal(0, `${cause}${isChange ? ' The change may have been made.' : ''}`);
   // Without a cache, so that no value stays on the user's disk.
   const response = await fetch(url, { signal: changes.signal, ...options, headers, cache: 'no-store' }).catch(() => {
-    const isChange = options.method === 'PUT' || options.method === 'DELETE';
-    throw new Refusal(0, `The member does not answer.${isChange ? ' The change may have been made.' : ''}`);
+    throw unanswered('The member does not answer.');
   });
+  const type = response.headers.get('content-type') ?? '';
+  const isJson = type.includes('json');
+  // The member answers with neither.
+  if (type.includes('html') || (!isJson && GATEWAY_STATUSES.includes(response.status))) {
+    throw unanswered(`A proxy has answered in place of the member, with the status ${response.status}.`);
+  }
   if (response.ok) return response;
-  const isJson = response.headers.get('content-type')?.includes('json');
   const problem = isJson ? await response.json() : { detail: await response.text() };
   throw new Refusal(response.status, problem.detail || problem.message || `Status ${response.status}`);
 }
@@ -114,10 +125,11 @@ export const get = (url, signal) => send(url, { signal }).then(json);
 /** Reads a report that must be current, and fails if the member hangs. @param {string} url @param {AbortSignal} signal */
 export const report = (url, signal) => get(url, AbortSignal.any([signal, AbortSignal.timeout(REPORT_MILLIS_MAX)]));
 
-/** Reads a list that a limit may cut short. @param {string} url @param {AbortSignal} signal */
+/** Reads a page of a list. @param {string} url @param {AbortSignal} signal */
 export async function list(url, signal) {
   const response = await send(url, { signal });
-  return { items: await json(response), complete: !response.headers.has('metastore-incomplete') };
+  const next = decode(response.headers.get('metastore-next') ?? '') || undefined;
+  return { items: await json(response), complete: !response.headers.has('metastore-incomplete'), next };
 }
 
 /** @param {string} url @param {Parameters} form */
@@ -179,6 +191,21 @@ export function dropLogin() {
 export function dropToken() {
   dropLogin();
   sessionStorage.removeItem(TOKEN);
+}
+
+/** Ends the token at the members and in the copies of this tab. Does not wait, because the member may hang. */
+export function endToken() {
+  const token = sessionStorage.getItem(TOKEN);
+  dropToken();
+  if (!token) return;
+  signOuts.postMessage(token);
+  // Nobody is there to see a failure. The token then expires, because no tab uses it any more.
+  request('../session', { method: 'DELETE', keepalive: true, signal: null }, `Bearer ${token}`).catch(() => {});
+}
+
+/** Calls an action when another tab has ended the token of this one. @param {() => void} action */
+export function onTokenEnded(action) {
+  signOuts.addEventListener('message', ({ data }) => data === sessionStorage.getItem(TOKEN) && action());
 }
 
 /** Keeps a token for this tab. @param {{name: string, password: string}} login @param {Record<string, string>} [headers] */

@@ -1,10 +1,15 @@
 // Hooks for reads that stay current, and for changes.
 
 import { useEffect, useRef, useState } from './preact.js';
+import { useApp } from './session.js';
 
 /** A read is repeated after so many times its duration at the earliest, to spare a busy member. */
 const REST_FACTOR = 4;
 const REST_MILLIS_MAX = 5000;
+const retries = new EventTarget();
+
+/** Repeats all reads that have failed, because one cause usually makes several fail. */
+export const retry = () => retries.dispatchEvent(new Event('retry'));
 
 /**
  * Reads something, and reads it again when a pulse changes. Meanwhile the last result stays.
@@ -26,6 +31,7 @@ export function useLoad(read, subject, pulse) {
     const { signal } = controller;
     let running = false;
     let wanted = false;
+    let failed = false;
     async function request() {
       wanted = true;
       if (running) return;
@@ -35,9 +41,11 @@ export function useLoad(read, subject, pulse) {
         const began = performance.now();
         try {
           const data = await latest.current.read(signal);
+          failed = false;
           if (!signal.aborted) setResult({ id, data });
         } catch (failure) {
           const error = /** @type {Error} */ (failure);
+          failed = true;
           if (!signal.aborted) setResult((old) => ({ ...(old.id === id ? old : {}), id, error }));
         }
         const rest = Math.min(REST_MILLIS_MAX, REST_FACTOR * (performance.now() - began));
@@ -46,6 +54,7 @@ export function useLoad(read, subject, pulse) {
       running = false;
     }
     Object.assign(latest.current, { pulse, request });
+    retries.addEventListener('retry', () => failed && request(), { signal });
     request();
     return () => controller.abort();
   }, [id]);
@@ -69,13 +78,15 @@ export function useTick(millis) {
   return tick;
 }
 
-/** Runs one change at a time, and keeps its failure. */
+/** Runs one change at a time, and keeps its failure. The message of the change before goes. */
 export function useAction() {
+  const { dismiss } = useApp();
   const [state, setState] = useState(/** @type {{busy?: boolean, error?: Error}} */ ({}));
   /** @param {() => Promise<unknown>} change */
   async function run(change) {
     if (state.busy) return;
     setState({ busy: true });
+    dismiss?.();
     try {
       await change();
       setState({});

@@ -6,6 +6,7 @@ import { createContext, useContext } from './preact.js';
 
 /** @import {Bytes} from './bytes.js' */
 /** @import {View} from './preact.js' */
+/** @import {Quota} from './quotas.js' */
 /** @typedef {{key: Bytes, end: Bytes}} Interval */
 /**
  * @typedef {object} Session
@@ -23,7 +24,10 @@ import { createContext, useContext } from './preact.js';
  * @typedef {object} App
  * @property {Session} session
  * @property {string} pulse changes whenever the keys that the user sees may have changed
+ * @property {number} changes number of the user's own changes
  * @property {(message: View) => void} changed reports a change by the user, and reads again
+ * @property {() => void} [dismiss] removes that report; missing before the first session
+ * @property {Quota[]} quotas those of the user's quotas that are nearly full, or full
  */
 
 export const AppContext = createContext(/** @type {App} */ ({}));

@@ -1,18 +1,17 @@
 // Page of the cluster: what is wrong, the members, their activity, and the largest prefixes.
 
-import { report } from '../core/api.js';
+import { activity, readCluster } from '../core/activity.js';
 import { useLoad, useTick } from '../core/load.js';
-import { html, useRef } from '../core/preact.js';
+import { html } from '../core/preact.js';
 import { duration, number, size } from '../core/units.js';
-import { Chart, POINTS } from '../parts/chart.js';
+import { Chart } from '../parts/chart.js';
 import { Card, Facts, Table } from '../parts/layout.js';
-import { loaded, Notice } from '../parts/states.js';
+import { forConsole, loaded, Notice } from '../parts/states.js';
 import { Name } from '../parts/text.js';
 import { Events } from './events.js';
 import { Usage } from './usage.js';
 
 /** @import {Bytes} from '../core/bytes.js' */
-/** @typedef {Record<'reads' | 'writes' | 'syncs' | 'sync_micros' | 'read_waits' | 'read_wait_micros', number>} Activity */
 /**
  * @typedef {object} Member
  * @property {string} id
@@ -28,12 +27,10 @@ import { Usage } from './usage.js';
  * @property {{for: string, seconds_left: number}[]} [certificates]
  * @property {number} [snapshot_age_seconds]
  * @property {number} [archive_age_seconds]
- * @property {Activity} [activity]
  */
 /** @typedef {{summary: string, remedy: string}} Note */
 /** @typedef {Note & {severity: string}} Problem */
 /** @typedef {{reporter: string, problems: Problem[], notes: Note[], alarms: {type: string}[], members: Member[]}} Cluster */
-/** @typedef {{time: number, cluster: Cluster}} Reading */
 
 const READING_MILLIS = 2000;
 const CHARTS = [
@@ -42,24 +39,6 @@ const CHARTS = [
   { title: 'Sync of the log', unit: 'ms' },
   { title: 'Wait of a read', unit: 'ms' },
 ];
-
-/** Returns the figure of each chart between two readings. @param {Reading} before @param {Reading} after */
-function rates(before, after) {
-  const seconds = (after.time - before.time) / 1000;
-  // A member that has restarted counts from zero again.
-  const growth = (/** @type {keyof Activity} */ counter) =>
-    after.cluster.members.map(({ id, activity }) => {
-      const earlier = before.cluster.members.find((member) => member.id === id)?.activity;
-      return activity && earlier ? Math.max(0, activity[counter] - earlier[counter]) : 0;
-    });
-  const sum = (/** @type {keyof Activity} */ counter) => growth(counter).reduce((a, b) => a + b, 0);
-  return [
-    sum('reads') / seconds,
-    Math.max(0, ...growth('writes')) / seconds, // every member applies every write
-    sum('sync_micros') / 1000 / (sum('syncs') || 1),
-    sum('read_wait_micros') / 1000 / (sum('read_waits') || 1),
-  ];
-}
 
 /** @param {(number | undefined)[] | undefined} values @param {(least: number) => string} show */
 function least(values, show) {
@@ -107,8 +86,10 @@ function Members({ cluster }) {
   return html`<${Table} label="Members" columns=${columns}>${members.map(row)}<//>`;
 }
 
-/** @param {{cluster: Cluster, series: number[][]}} props */
-function State({ cluster, series }) {
+const readings = (/** @type {number} */ chart) => activity().map(({ time, figures }) => ({ time, value: figures[chart] }));
+
+/** @param {{cluster: Cluster}} props */
+function State({ cluster }) {
   const { problems, notes, members, alarms } = cluster;
   const replicas = members.filter(isReplica);
   const facts = [
@@ -121,25 +102,17 @@ function State({ cluster, series }) {
     ${problems.map((each) => html`<${Notice} tone=${each.severity} title=${each.summary}>${each.remedy}<//>`)}
     ${problems.length === 0 && html`<${Notice} tone="good" title="The cluster is healthy" />`}
     <${Card} title="Members" actions=${html`<${Facts} of=${facts} />`}><${Members} cluster=${cluster} /><//>
-    ${notes.map((each) => html`<${Notice} title=${each.summary}>${each.remedy}<//>`)}
+    ${notes.map((each) => html`<${Notice} title=${each.summary}>${forConsole(each.remedy)}<//>`)}
     <div class="charts">
-      ${CHARTS.map((chart, i) => html`<${Chart} ...${chart} values=${series.map((point) => point[i])} />`)}
+      ${CHARTS.map((chart, i) => html`<${Chart} ...${chart} readings=${readings(i)} />`)}
     </div>
   `;
 }
 
 export function ClusterPage() {
-  const past = useRef(/** @type {{last?: Reading, series: number[][]}} */ ({ series: [] }));
-  async function read(/** @type {AbortSignal} */ signal) {
-    /** @type {Reading} */
-    const reading = { time: performance.now(), cluster: await report('../cluster', signal) };
-    const { last, series } = past.current;
-    past.current = { last: reading, series: last ? [...series, rates(last, reading)].slice(-POINTS) : [] };
-    return { cluster: reading.cluster, series: past.current.series };
-  }
   return html`
     <h1>Cluster</h1>
-    ${loaded(useLoad(read, [], useTick(READING_MILLIS)), (state) => html`<${State} ...${state} />`)}
+    ${loaded(useLoad(readCluster, [], useTick(READING_MILLIS)), (cluster) => html`<${State} cluster=${cluster} />`)}
     <${Events} />
     <${Usage} />
   `;

@@ -46,7 +46,7 @@ export const newDraft = (user, subject) => ({
 /** @param {{draft: Draft, onClose: () => void}} props */
 export function Editor({ draft, onClose }) {
   const { entry, folder = '' } = draft;
-  const { changed } = useApp();
+  const { session, changed } = useApp();
   const stored = useMemo(() => notate(entry?.value ?? ''), [entry]);
   const [review, setReview] = useState(/** @type {Review | null} */ (null));
   const action = useAction();
@@ -54,7 +54,7 @@ export function Editor({ draft, onClose }) {
   const base = entry?.mod_revision ?? 0;
   useLayoutEffect(() => /** @type {HTMLElement | null} */ (form.current?.querySelector('input, textarea') ?? null)?.focus(), []);
   function typed(/** @type {Partial<Draft>} */ change) {
-    Object.assign(draft, change);
+    Object.assign(draft, change, { user: session.user });
     keepDraft(draft, draft.name !== '' || draft.text !== stored.text || draft.notation !== stored.notation);
   }
   function close() {

@@ -4,7 +4,7 @@ import { address, get, orNull, readKey } from '../core/api.js';
 import { useDrafts } from '../core/drafts.js';
 import { kubernetesKind } from '../core/formats.js';
 import { useLoad, useTick } from '../core/load.js';
-import { html, useMemo, useRef, useState } from '../core/preact.js';
+import { html, useEffect, useMemo, useRef, useState } from '../core/preact.js';
 import { link } from '../core/route.js';
 import { mayChange, useApp } from '../core/session.js';
 import { duration, size } from '../core/units.js';
@@ -55,8 +55,8 @@ function useEntry(key, at) {
   return useLoad(read, [key, at], at ?? pulse);
 }
 
-/** @param {{path: Bytes, place: Place, at?: number, crumbs: View}} props */
-export function KeyPane({ path: key, place, at, crumbs }) {
+/** @param {{path: Bytes, place: Place, at?: number, crumbs: View, onRead: (key: Bytes, exists: boolean) => void}} props */
+export function KeyPane({ path: key, place, at, crumbs, onRead }) {
   const { session } = useApp();
   const load = useEntry(key, at);
   const [editing, setEditing] = useState(useDrafts().find((draft) => draft.entry?.key === key));
@@ -69,6 +69,9 @@ export function KeyPane({ path: key, place, at, crumbs }) {
     { title: 'History', href: history, current: isHistory },
   ];
   const entry = load.data;
+  useEffect(() => {
+    if (entry !== undefined) onRead(key, entry !== null);
+  }, [entry]);
   const show = (/** @type {Entry | null} */ found) =>
     found
       ? html`<${Stored} entry=${found} />`

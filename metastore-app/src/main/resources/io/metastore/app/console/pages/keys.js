@@ -8,6 +8,7 @@ import { localTime } from '../core/units.js';
 import { Icon } from '../parts/icon.js';
 import { submitted } from '../parts/layout.js';
 import { ZONE } from '../parts/origin.js';
+import { FullQuotas } from '../parts/quotas.js';
 import { Notice } from '../parts/states.js';
 import { Name } from '../parts/text.js';
 import { KeyPane } from './key.js';
@@ -70,6 +71,11 @@ export function KeysPage({ place }) {
   const time = place.time && Date.parse(place.time) ? `, as of ${localTime(place.time)} in ${ZONE}` : '';
   const [repeats, setRepeats] = useState(0);
   const search = JSON.stringify([place.q, place.values, at, repeats, session.readable]);
+  // A search shows the keys of one revision. Those that turn out to be deleted leave its results.
+  const [deleted, setDeleted] = useState(/** @type {Bytes[]} */ ([]));
+  useEffect(() => setDeleted([]), [search]);
+  const noteRead = (/** @type {Bytes} */ key, /** @type {boolean} */ exists) =>
+    place.q && setDeleted((last) => [...last.filter((each) => each !== key), ...(exists ? [] : [key])]);
   const Pane = isPrefix ? PrefixPane : KeyPane;
   const crumbs = html`<${Crumbs} path=${path} at=${at} />`;
   return html`
@@ -82,15 +88,16 @@ export function KeysPage({ place }) {
         html`<a href=${link('keys', { ...place, restore: at })}>Restore this ${isPrefix ? 'prefix' : 'key'}…</a>`}
       </span>
     <//>`}
+    ${!at && html`<${FullQuotas} path=${path} />`}
     <div class="split">
       <nav class="card browser" aria-label="Keys">
         <${SearchForm} place=${place} onSearch=${() => setRepeats(repeats + 1)} />
         ${place.q
-          ? html`<${SearchResults} key=${search} place=${place} at=${at} />`
+          ? html`<${SearchResults} key=${search} place=${place} at=${at} deleted=${deleted} />`
           : html`<${Tree} path=${path} isPrefix=${isPrefix} at=${at} />`}
       </nav>
       <section class="card pane">
-        <${Pane} key=${path} path=${path} place=${place} at=${at} crumbs=${crumbs} />
+        <${Pane} key=${path} path=${path} place=${place} at=${at} crumbs=${crumbs} onRead=${noteRead} />
       </section>
     </div>
     ${restore &&

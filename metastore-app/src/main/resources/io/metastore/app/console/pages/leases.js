@@ -1,6 +1,6 @@
 // Page of the leases, with their time left and their keys.
 
-import { address, get, list, orNull, remove } from '../core/api.js';
+import { address, get, orNull, remove } from '../core/api.js';
 import { useLoad, useTick } from '../core/load.js';
 import { html, useState } from '../core/preact.js';
 import { link } from '../core/route.js';
@@ -8,6 +8,7 @@ import { covers, readsAll, useApp } from '../core/session.js';
 import { count, duration, number } from '../core/units.js';
 import { Dialog } from '../parts/dialog.js';
 import { Table } from '../parts/layout.js';
+import { PageLinks, PageSearch, usePage } from '../parts/pages.js';
 import { Empty, loaded, Restricted } from '../parts/states.js';
 import { KeyLink } from '../parts/text.js';
 
@@ -51,45 +52,64 @@ function Revoke({ lease }) {
   `;
 }
 
+/** @param {Lease} lease @param {number} keysMax */
+function row(lease, keysMax) {
+  const keys = lease.keys.slice(0, keysMax);
+  return html`
+    <tr key=${lease.id}>
+      <td><a class="name" href=${link('leases', { id: lease.id })}>${lease.id}</a></td>
+      <td class="tight">
+        ${duration(lease.ttl)} <span class="muted">of ${duration(lease.granted_ttl)}</span>
+        <progress aria-hidden="true" max=${lease.granted_ttl} value=${lease.ttl}></progress>
+      </td>
+      <td class="grow">
+        ${keys.map(({ key }) => html`<div><${KeyLink} of=${key} /></div>`)}
+        ${lease.key_count === 0 && html`<span class="muted">none</span>`}
+        ${lease.key_count > keys.length && html`<span class="muted">and ${number(lease.key_count - keys.length)} more</span>`}
+      </td>
+      <td><${Revoke} lease=${lease} /></td>
+    </tr>
+  `;
+}
+
+/** @param {{leases: Lease[], keysMax: number, none: string}} props */
+const Leases = ({ leases, keysMax, none }) =>
+  leases.length === 0
+    ? html`<${Empty} icon="clock" title=${none}>A lease deletes its keys when its client stops renewing it.<//>`
+    : html`<${Table} label="Leases" columns=${['Lease', 'Time left', 'Keys', 'Actions']}>
+        ${leases.map((lease) => row(lease, keysMax))}
+      <//>`;
+
+/** @param {{id: string, pulse: string}} props */
+const OneLease = ({ id, pulse }) => html`
+  ${loaded(
+    useLoad((signal) => readOne(id, signal), [id], pulse),
+    (leases) => html`<${Leases} leases=${leases} keysMax=${KEYS_OF_ONE} none="This lease has ended" />`,
+  )}
+  <div class="card-foot"><a href=${link('leases')}>All leases</a></div>
+`;
+
+/** @param {{place: Place, pulse: string}} props */
+function AllLeases({ place, pulse }) {
+  const none = readsAll(useApp().session) ? 'No leases' : 'No leases that you may see';
+  const load = usePage((parameters, from = '1') => address('leases', '', { ...parameters, from }), place, pulse);
+  return html`
+    <${PageSearch} page="leases" place=${place} title="Search leases by id or key" />
+    ${loaded(load, ({ items, complete, next }) => html`
+      <${Leases} leases=${items} keysMax=${KEYS_IN_LIST}
+        none=${next ? 'No leases on this page' : complete && !place.q && !place.start ? none : 'No leases found'} />
+      <${PageLinks} page="leases" place=${place} next=${next} />
+      ${!complete && !next && html`<div class="card-foot muted">There may be more leases than these.</div>`}
+      <${Restricted}>Other keys and their leases are not shown.<//>
+    `)}
+  `;
+}
+
 /** @param {{place: Place}} props */
-export function LeasesPage({ place: { id } }) {
-  const { session, pulse } = useApp();
-  const none = readsAll(session) ? 'No leases' : 'No leases that you may see';
-  /** @param {AbortSignal} signal @returns {Promise<{items: Lease[], complete: boolean}>} */
-  const read = async (signal) =>
-    id ? { items: await readOne(id, signal), complete: true } : list('../leases?details', signal);
-  const load = useLoad(read, [id], `${useTick(2000)} ${pulse}`);
-  const row = (/** @type {Lease} */ lease) => {
-    const keys = lease.keys.slice(0, id ? KEYS_OF_ONE : KEYS_IN_LIST);
-    return html`
-      <tr key=${lease.id}>
-        <td><a class="name" href=${link('leases', { id: lease.id })}>${lease.id}</a></td>
-        <td class="tight">
-          ${duration(lease.ttl)} <span class="muted">of ${duration(lease.granted_ttl)}</span>
-          <progress aria-hidden="true" max=${lease.granted_ttl} value=${lease.ttl}></progress>
-        </td>
-        <td class="grow">
-          ${keys.map(({ key }) => html`<div><${KeyLink} of=${key} /></div>`)}
-          ${lease.key_count === 0 && html`<span class="muted">none</span>`}
-          ${lease.key_count > keys.length && html`<span class="muted">and ${number(lease.key_count - keys.length)} more</span>`}
-        </td>
-        <td><${Revoke} lease=${lease} /></td>
-      </tr>
-    `;
-  };
+export function LeasesPage({ place }) {
+  const pulse = `${useTick(2000)} ${useApp().pulse}`;
   return html`
     <h1>Leases</h1>
-    <section class="card">
-      ${loaded(load, ({ items, complete }) => html`
-        ${items.length === 0
-          ? html`<${Empty} icon="clock" title=${id ? 'This lease has ended' : complete ? none : 'No leases found'}>
-              A lease deletes its keys when its client stops renewing it.
-            <//>`
-          : html`<${Table} label="Leases" columns=${['Lease', 'Time left', 'Keys', 'Actions']}>${items.map(row)}<//>`}
-        ${!complete && html`<div class="card-foot muted">There may be more leases than these.</div>`}
-        ${!id && html`<${Restricted}>Other keys and their leases are not shown.<//>`}
-      `)}
-      ${id && html`<div class="card-foot"><a href=${link('leases')}>All leases</a></div>`}
-    </section>
+    <section class="card"><${place.id ? OneLease : AllLeases} id=${place.id} place=${place} pulse=${pulse} /></section>
   `;
 }

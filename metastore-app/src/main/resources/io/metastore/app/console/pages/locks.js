@@ -1,17 +1,19 @@
 // Page of the locks and elections, with their holders and waiters.
 
-import { list } from '../core/api.js';
+import { address } from '../core/api.js';
 import { fromText } from '../core/bytes.js';
-import { useLoad, useTick } from '../core/load.js';
+import { useTick } from '../core/load.js';
 import { html } from '../core/preact.js';
 import { link } from '../core/route.js';
 import { readsAll, useApp } from '../core/session.js';
 import { ago, localTime } from '../core/units.js';
 import { Table } from '../parts/layout.js';
+import { PageLinks, PageSearch, usePage } from '../parts/pages.js';
 import { Empty, loaded, Restricted } from '../parts/states.js';
 import { Name } from '../parts/text.js';
 
 /** @import {Bytes} from '../core/bytes.js' */
+/** @import {Place} from '../core/route.js' */
 /** @typedef {{lease: string, revision: number, time?: string, user?: string}} Contender */
 /** @typedef {{name: Bytes, queue: Contender[], value?: Bytes, held_since?: {time?: string}}} Lock */
 
@@ -41,22 +43,28 @@ const row = ({ name, queue: [holder, ...waiters], value, held_since: since }) =>
   </tr>
 `;
 
-export function LocksPage() {
+/** Two requests may each find a key of one lock. @param {Lock[]} locks */
+const distinct = (locks) => [...new Map(locks.map((lock) => [lock.name, lock])).values()];
+
+/** @param {{place: Place}} props */
+export function LocksPage({ place }) {
   const { session, pulse } = useApp();
   const none = readsAll(session) ? 'No locks are held' : 'No locks that you may see';
   useTick(10_000);
-  /** @param {AbortSignal} signal @returns {Promise<{items: Lock[], complete: boolean}>} */
-  const read = (signal) => list('../locks', signal);
+  const load = usePage((parameters, after) => address('locks', '', { ...parameters, after }), place, pulse);
   return html`
     <h1>Locks</h1>
     <section class="card">
-      ${loaded(useLoad(read, [], pulse), ({ items, complete }) => html`
+      <${PageSearch} page="locks" place=${place} title="Search locks by name" />
+      ${loaded(load, ({ items, complete, next }) => html`
         ${items.length === 0
-          ? html`<${Empty} icon="lock" title=${complete ? none : 'No locks found'}>
+          ? html`<${Empty} icon="lock"
+              title=${next ? 'No locks on this page' : complete && !place.q && !place.start ? none : 'No locks found'}>
               Locks and elections show up here with their queues.
             <//>`
-          : html`<${Table} label="Locks" columns=${['Lock', 'Held by', 'Since', 'Waiting']}>${items.map(row)}<//>`}
-        ${!complete && html`<div class="card-foot muted">There may be more locks or waiters than these.</div>`}
+          : html`<${Table} label="Locks" columns=${['Lock', 'Held by', 'Since', 'Waiting']}>${distinct(items).map(row)}<//>`}
+        <${PageLinks} page="locks" place=${place} next=${next} />
+        ${!complete && !next && html`<div class="card-foot muted">There may be more locks or waiters than these.</div>`}
         <${Restricted}>Locks on other keys are not shown.<//>
       `)}
     </section>

@@ -4,6 +4,7 @@ import { address, get, post, remove } from '../core/api.js';
 import { fromText, label } from '../core/bytes.js';
 import { useLoad, useTick } from '../core/load.js';
 import { html } from '../core/preact.js';
+import { fullness } from '../core/quotas.js';
 import { useApp } from '../core/session.js';
 import { exactSize, number, size } from '../core/units.js';
 import { Change } from '../parts/change.js';
@@ -12,44 +13,38 @@ import { Empty, loaded } from '../parts/states.js';
 import { Name } from '../parts/text.js';
 
 /** @import {Bytes} from '../core/bytes.js' */
-/**
- * @typedef {object} Quota
- * @property {Bytes} prefix
- * @property {number} bytes
- * @property {number} [bytes_max]
- * @property {number} history_bytes
- * @property {number} keys
- * @property {number} [keys_max]
- * @property {boolean} complete
- */
+/** @import {Quota} from '../core/quotas.js' */
 /** @typedef {Record<string, string>} Form */
 
-/** The share at which `status` and the alert warn too. */
-const WARNING_SHARE = 0.8;
+/** Returns the limits as the form shows them. @param {Quota} [quota] @returns {Form} */
+const shown = (quota) => ({ bytes: quota?.bytes_max ? exactSize(quota.bytes_max) : '', keys: `${quota?.keys_max ?? ''}` });
 
-/** @param {Bytes} prefix @param {Form} form */
-async function set(prefix, form) {
-  const [bytes, keys] = [form.bytes, form.keys].map((text) => fromText(text.trim()));
-  if (!bytes && !keys) throw new Error('A quota needs at least one limit.');
-  await post(address('quotas/', prefix), { bytes: bytes || 'none', keys: keys || 'none' });
+/** Sends only the limits that were changed, because somebody may just have set the other one. */
+async function set(/** @type {Bytes} */ prefix, /** @type {Form} */ form, /** @type {Form} */ before) {
+  if (!form.bytes.trim() && !form.keys.trim()) throw new Error('A quota needs at least one limit.');
+  const limits = ['bytes', 'keys']
+    .filter((name) => form[name] !== before[name])
+    .map((name) => [name, fromText(form[name].trim()) || 'none']);
+  if (limits.length > 0) await post(address('quotas/', prefix), Object.fromEntries(limits));
 }
 
 /** @param {{quota?: Quota}} props */
 const Limits = ({ quota }) => html`
   <label>Bytes, with the history<input name="bytes" autocomplete="off" placeholder="such as 2GiB"
-    defaultValue=${quota?.bytes_max ? exactSize(quota.bytes_max) : ''} /></label>
+    defaultValue=${shown(quota).bytes} /></label>
   <label>Keys<input name="keys" autocomplete="off" inputmode="numeric" placeholder="such as 100000"
-    defaultValue=${quota?.keys_max ?? ''} /></label>
+    defaultValue=${shown(quota).keys} /></label>
   <p class="muted">An empty field means no limit. A limit below the present use refuses puts at once.</p>
 `;
 
 /** @param {{used: number, max?: number, show: (amount: number) => string}} props */
 function Use({ used, max, show }) {
   if (!max) return html`${show(used)} <span class="muted">(no limit)</span>`;
-  const tone = used >= max ? 'critical' : used > WARNING_SHARE * max ? 'warning' : '';
+  const word = fullness(used / max);
+  const tone = word && (word === 'full' ? 'critical' : 'warning');
   return html`
     ${show(used)} <span class="muted">of ${show(max)}</span>
-    ${tone && html` <span class="badge ${tone}">${used >= max ? 'full' : 'nearly full'}</span>`}
+    ${tone && html` <span class="badge ${tone}">${word}</span>`}
     <progress class=${tone} aria-hidden="true" max=${max} value=${used}></progress>
   `;
 }
@@ -72,7 +67,7 @@ function QuotaRow({ quota, admin }) {
       html`<td>
         <div class="actions">
           <${Change} quiet button="Change…" title="Change the quota of ${name}" confirm="Change"
-            change=${(/** @type {Form} */ form) => set(quota.prefix, form)}><${Limits} quota=${quota} /><//>
+            change=${(/** @type {Form} */ form) => set(quota.prefix, form, shown(quota))}><${Limits} quota=${quota} /><//>
           <${Change} quiet danger button="Remove…" title="Remove the quota of ${name}" confirm="Remove"
             change=${() => remove(address('quotas/', quota.prefix))}>
             <p>The keys stay, and this quota no longer limits them.</p>
@@ -90,7 +85,7 @@ export function QuotasPage() {
   async function add(/** @type {Form} */ form) {
     const prefix = fromText(form.prefix);
     if (load.data?.some((quota) => quota.prefix === prefix)) throw new Error('This prefix has a quota. Change it in its row.');
-    await set(prefix, form);
+    await set(prefix, form, shown());
   }
   const addButton = html`
     <${Change} button="New quota" title="Add a quota" confirm="Add" change=${add}>

@@ -16,6 +16,7 @@ import { Keys, Name } from '../parts/text.js';
 
 /** @type {Record<string, string>} */
 const ACCESS = { read: 'read', readwrite: 'read and write', write: 'write' };
+const SCOPES = { prefix: 'All keys that begin with it', key: 'Only this key', all: 'All keys of the store' };
 
 /** What each operation gives its users. @type {Record<string, string>} */
 const OPERATIONS = {
@@ -71,8 +72,12 @@ function RoleRow({ role }) {
   const name = label(role.name);
   const isRoot = role.name === 'root';
   const { authentication } = useApp().session;
-  const grant = (/** @type {Form} */ form) =>
-    post(url, { access: form.access, key: fromText(form.key), prefix: 'prefix' in form });
+  async function grant(/** @type {Form} */ { access, key, scope }) {
+    const all = scope === 'all';
+    if (all && key) throw new Error('Leave the key empty to permit all keys of the store.');
+    if (!all && !key) throw new Error(`Type a key, or choose “${SCOPES.all}”.`);
+    await post(url, { access, key: fromText(key), prefix: scope !== 'key', all });
+  }
   return html`
     <tr>
       <td><strong><${Name} of=${role.name} /></strong></td>
@@ -89,8 +94,12 @@ function RoleRow({ role }) {
         <div class="actions">
           ${!isRoot &&
           html`<${Change} quiet button="Permit…" title="Add a permission to ${name}" confirm="Permit" change=${grant}>
-            <label>Key<input name="key" autocomplete="off" required /></label>
-            <label class="check"><input name="prefix" type="checkbox" defaultChecked />All keys that begin with it</label>
+            <label>Key<input name="key" autocomplete="off" /></label>
+            ${Object.entries(SCOPES).map(([value, text]) => html`
+              <label class="check">
+                <input name="scope" type="radio" value=${value} defaultChecked=${value === 'prefix'} />${text}
+              </label>
+            `)}
             <label>Access<select name="access">
               ${Object.entries(ACCESS).map(([value, text]) => html`<option value=${value}>${text}</option>`)}
             </select></label>

@@ -18,8 +18,8 @@ import { navigate } from './tree.js';
 const PAGE = 100;
 const REQUESTS_MAX = 40;
 
-/** @param {{place: Place, at?: number}} props */
-export function SearchResults({ place, at }) {
+/** @param {{place: Place, at?: number, deleted: Bytes[]}} props */
+export function SearchResults({ place, at, deleted }) {
   const values = place.values === 'true';
   const [found, setFound] = useState(/** @type {Found} */ ({ keys: [], searched: 0, revision: at }));
   const [state, setState] = useState(/** @type {{paused?: boolean, error?: Error}} */ ({}));
@@ -52,6 +52,7 @@ export function SearchResults({ place, at }) {
     </li>
   `;
   const none = readsAll(useApp().session) ? 'No key matches' : 'No key that you may read matches';
+  const keys = found.keys.filter(({ key }) => !deleted.includes(key));
   const ended = state.paused && found.after === undefined && !state.error;
   return html`
     <div class="search-bar">
@@ -61,12 +62,12 @@ export function SearchResults({ place, at }) {
       </label>
       <a href=${link('keys', { ...place, q: undefined, values: undefined })}>Back to the tree</a>
     </div>
-    <ul class="tree" onKeyDown=${navigate}>${found.keys.map(row)}</ul>
-    ${ended && found.keys.length === 0 && html`<${Empty} icon="search" title=${none} />`}
+    <ul class="tree" onKeyDown=${navigate}>${keys.map(row)}</ul>
+    ${ended && keys.length === 0 && html`<${Empty} icon="search" title=${none} />`}
     <${Failure} error=${state.error} />
     <div class="search-bar">
       <span class="muted" role="status">
-        ${found.keys.length} found in ${count(found.searched, 'key')}${!state.paused && '…'}
+        ${keys.length} found in ${count(found.searched, 'key')}${!state.paused && '…'}
       </span>
       ${state.paused && !ended && html`<button class="quiet" onClick=${() => setState({})}>Search on</button>`}
     </div>

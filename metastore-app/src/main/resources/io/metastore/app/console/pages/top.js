@@ -37,6 +37,7 @@ const REPORTS = {
   Origins: 'Authors of changes',
   RevisionAt: 'Revision at a time',
   KeySizes: 'Sizes of keys',
+  SignOut: 'Sign-out',
   List: 'List of quotas',
 };
 

@@ -2,8 +2,8 @@
 
 import { address, get } from '../core/api.js';
 import { label } from '../core/bytes.js';
-import { useLoad } from '../core/load.js';
-import { html, useEffect, useState } from '../core/preact.js';
+import { retry, useLoad } from '../core/load.js';
+import { html, useEffect, useRef, useState } from '../core/preact.js';
 import { link } from '../core/route.js';
 import { covers, useApp } from '../core/session.js';
 import { short } from '../core/units.js';
@@ -19,6 +19,8 @@ import { Name } from '../parts/text.js';
 const PAGE = 50;
 /** Deeper folders open only by a click, because each takes a request. */
 const DEPTH_MAX = 12;
+/** A longer key may not fit into the address of a page. */
+const JUMP_BYTES_MAX = 1024;
 
 /** Scrolls the tree, and not the page, to a row that is out of sight. @param {HTMLElement | null} row */
 function reveal(row) {
@@ -60,13 +62,20 @@ function Folder({ child, parent, alone, selection }) {
   `;
 }
 
+/** Returns the child of a folder that leads to a path; empty if none does. @param {Bytes} prefix @param {Bytes} path */
+const childTowards = (prefix, path) =>
+  path.startsWith(prefix) ? path.slice(0, path.indexOf('/', prefix.length) + 1 || undefined) : '';
+
 /**
+ * A page of a folder. If the selection is on a later page, the page that begins with it follows.
+ *
  * @param {{prefix: Bytes, from?: Bytes, selection: Selection}} props
  * @returns {View}
  */
 function Children({ prefix, from, selection }) {
   const { session, pulse } = useApp();
   const [more, setMore] = useState(false);
+  const jump = useRef('');
   const { at } = selection;
   const load = useLoad(
     /** @returns {Promise<TreePage>} */
@@ -74,9 +83,16 @@ function Children({ prefix, from, selection }) {
     [prefix, at],
     `${from} ${at ?? pulse}`,
   );
-  if (load.error) return html`<li class="loading">Cannot be read: ${load.error.message}</li>`;
+  if (load.error) {
+    return html`<li class="loading">
+      Cannot be read: ${load.error.message} <button class="quiet" onClick=${retry}>Try again</button>
+    </li>`;
+  }
   if (!load.data) return html`<li class="loading">Loading…</li>`;
   const { children, next } = load.data;
+  const isLater = (/** @type {Bytes} */ key) => key > (children.at(-1)?.key ?? '') && key.length <= JUMP_BYTES_MAX;
+  // The later page stays while the selection moves on, so that no row moves under the pointer.
+  [jump.current = ''] = [jump.current, childTowards(prefix, selection.path)].filter(isLater).sort();
   const none = covers(session.readable, prefix, true) ? 'No keys' : 'No keys that you may read';
   const row = (/** @type {Child} */ child) => {
     if (child.keys !== undefined) {
@@ -97,9 +113,11 @@ function Children({ prefix, from, selection }) {
     ${children.map(row)}
     ${children.length === 0 && !from && html`<li class="loading">${none}</li>`}
     ${next !== undefined &&
-    (more
+    (more || (jump.current && jump.current <= next)
       ? html`<${Children} prefix=${prefix} from=${next} selection=${selection} />`
-      : html`<li class="row leaf"><button class="quiet" onClick=${() => setMore(true)}>Show more</button></li>`)}
+      : html`<li class="row leaf"><button class="quiet" onClick=${() => setMore(true)}>Show more</button></li>
+          ${jump.current &&
+          html`<${Children} key=${jump.current} prefix=${prefix} from=${jump.current} selection=${selection} />`}`)}
   `;
 }
 

@@ -1,31 +1,42 @@
-// Small chart of the last readings of one figure.
+// Small chart of the last minutes of one figure.
 
 import { html } from '../core/preact.js';
-import { short } from '../core/units.js';
+import { duration, short } from '../core/units.js';
 
-export const POINTS = 60;
-const HEIGHT = 40;
+const SIDE = 100;
 
-/** @param {{title: string, unit: string, values: number[]}} props */
-export function Chart({ title, unit, values }) {
-  const peak = Math.max(0, ...values);
+/** Returns the next number that begins with 1, 2 or 5 and goes on with zeros. @param {number} peak */
+function roundUp(peak) {
+  const power = 10 ** Math.floor(Math.log10(peak));
+  return ([1, 2, 5].find((digit) => digit * power >= peak) ?? 10) * power;
+}
+
+/** @param {{title: string, unit: string, readings: {time: number, value: number}[]}} props times in milliseconds */
+export function Chart({ title, unit, readings }) {
+  const peak = Math.max(0, ...readings.map(({ value }) => value));
+  const top = roundUp(peak || 1);
+  const last = readings.at(-1);
   // The readings fill the width at first, and then move through it.
-  const step = POINTS / Math.max(1, values.length - 1);
-  const points = values
-    .map((value, i) => `${i * step},${HEIGHT - 1 - (value / (peak || 1)) * (HEIGHT - 4)}`)
+  const span = last ? last.time - readings[0].time : 0;
+  const points = readings
+    .map(({ time, value }) => `${(SIDE * (time - readings[0].time)) / span},${SIDE * (1 - value / top)}`)
     .join(' ');
-  const last = values.at(-1);
   return html`
     <figure class="card chart">
       <figcaption>
         <span class="muted">${title}</span>
-        <span><strong>${last === undefined ? '–' : short(last)}</strong> ${unit}</span>
+        <span><strong>${last ? short(last.value) : '–'}</strong> ${unit}</span>
         <small class="muted">peak ${short(peak)}</small>
       </figcaption>
-      <svg viewBox="0 0 ${POINTS} ${HEIGHT}" preserveAspectRatio="none" aria-hidden="true">
-        ${values.length > 1 &&
-        html`<polygon points="0,${HEIGHT} ${points} ${POINTS},${HEIGHT}" /><polyline points=${points} />`}
-      </svg>
+      <div class="plot" aria-hidden="true">
+        <small class="axis values">${[top, top / 2, 0].map((value) => html`<span>${short(value)}</span>`)}</small>
+        <svg viewBox="0 0 ${SIDE} ${SIDE}" preserveAspectRatio="none">
+          ${span > 0 && html`<polygon points="0,${SIDE} ${points} ${SIDE},${SIDE}" />`}
+          <path d="M0 0H${SIDE}M0 ${SIDE / 2}H${SIDE}M0 ${SIDE}H${SIDE}" />
+          ${span > 0 && html`<polyline points=${points} />`}
+        </svg>
+        <small class="axis times"><span>${span > 0 && `${duration(Math.round(span / 1000))} ago`}</span><span>now</span></small>
+      </div>
     </figure>
   `;
 }

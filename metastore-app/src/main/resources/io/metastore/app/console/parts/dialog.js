@@ -7,7 +7,7 @@ import { Failure, Notice } from './states.js';
 
 /** @import {View} from '../core/preact.js' */
 
-/** Fields of the forms that were neither sent nor cancelled. @type {Map<string, {value: string, checked: boolean}[]>} */
+/** Fields of the forms that were neither sent nor cancelled. @type {Map<string, {typed: unknown, preset: string}[]>} */
 const unsent = new Map();
 /** Time after which the user may leave a change whose answer has not come. */
 const PATIENCE_MILLIS = 10_000;
@@ -17,6 +17,7 @@ export const dropForms = () => unsent.clear();
 
 /**
  * Keeps what is typed into a dialog, except passwords, for the next time that the dialog opens.
+ * A field whose preset value has changed meanwhile begins anew, so that it undoes nobody's change.
  *
  * @param {{current: HTMLDialogElement | null}} dialog
  * @param {string} [id] identifies the form; without it nothing is kept
@@ -24,13 +25,19 @@ export const dropForms = () => unsent.clear();
 function useKeptFields(dialog, id = '') {
   const fields = () =>
     /** @type {HTMLInputElement[]} */ ([...(dialog.current?.querySelectorAll('input:not([type=password]), select') ?? [])]);
+  const property = (/** @type {HTMLInputElement} */ { type }) => (type === 'checkbox' || type === 'radio' ? 'checked' : 'value');
   useLayoutEffect(() => {
-    fields().forEach((field, i) => Object.assign(field, unsent.get(id)?.[i]));
+    fields().forEach((field, i) => {
+      const kept = unsent.get(id)?.[i];
+      // A field that is left alone goes on following its preset value.
+      if (!kept || kept.preset !== field.defaultValue || kept.typed === field[property(field)]) return;
+      Object.assign(field, { [property(field)]: kept.typed });
+    });
     const warn = (/** @type {Event} */ event) => unsent.has(id) && event.preventDefault();
     addEventListener('beforeunload', warn);
     return () => removeEventListener('beforeunload', warn);
   }, []);
-  return () => id && unsent.set(id, fields().map(({ value, checked }) => ({ value, checked })));
+  return () => id && unsent.set(id, fields().map((field) => ({ typed: field[property(field)], preset: field.defaultValue })));
 }
 
 /**
@@ -74,11 +81,10 @@ export function Dialog({ form: formId, title, confirm, onConfirm, onClose, dange
       onCancel=${stay} onKeyDown=${stay}>
       <form onSubmit=${submit} onInput=${keep}>
         <h2 id=${id}>${title}</h2>
-        <div class="stack">
-          ${children}<${Failure} error=${error} />
-          ${busy && overdue &&
-          html`<${Notice} tone="warning" title="No answer yet">The change may still be made if you close this.<//>`}
-        </div>
+        <div class="stack">${children}</div>
+        <${Failure} error=${error} />
+        ${busy && overdue &&
+        html`<${Notice} tone="warning" title="No answer yet">The change may still be made if you close this.<//>`}
         <div class="actions">
           <button type="button" disabled=${locked} onClick=${close}>${busy && overdue ? 'Close' : 'Cancel'}</button>
           ${confirm &&

@@ -53,7 +53,8 @@ export function ValueField({ typed, onChange }) {
   function paste(/** @type {ClipboardEvent & {target: HTMLTextAreaElement}} */ event) {
     const { selectionStart: start, selectionEnd: end, value } = event.target;
     const text = event.clipboardData?.getData('text/plain') ?? '';
-    if (notation === 'hex' || end - start < value.length || !text.includes('\r')) return;
+    const differs = text.includes('\r') || (notation === 'crlf' && text.includes('\n'));
+    if (notation === 'hex' || end - start < value.length || !differs) return;
     event.preventDefault();
     replace(notate(fromText(text)));
   }

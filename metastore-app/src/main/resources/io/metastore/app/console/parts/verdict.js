@@ -1,9 +1,11 @@
 // The state of the cluster outside its page: the dot in the header, and the notice at the login.
 
-import { report } from '../core/api.js';
+import { readCluster } from '../core/activity.js';
 import { useLoad, useTick } from '../core/load.js';
 import { html } from '../core/preact.js';
+import { fullness, shareOf } from '../core/quotas.js';
 import { link } from '../core/route.js';
+import { useApp } from '../core/session.js';
 import { Notice } from './states.js';
 
 const READING_MILLIS = 3000;
@@ -12,9 +14,11 @@ const READING_MILLIS = 3000;
 export function Verdict({ revision, live }) {
   const tick = useTick(READING_MILLIS);
   /** @type {{data?: {health?: string, problems: {summary: string}[]}, error?: Error}} */
-  const { data, error } = useLoad((signal) => report('../cluster', signal), [], live && tick);
+  const { data, error } = useLoad(readCluster, [], live && tick);
+  const [fullest] = useApp().quotas;
   if (!live) return html`<span class="state critical">Not connected</span>`;
   if (!error && (!data || data.health === 'healthy')) {
+    if (fullest) return html`<a class="state warning" href=${link('quotas')}>A quota is ${fullness(shareOf(fullest))}</a>`;
     return html`<span class="state ${data ? 'healthy' : 'pending'}">Revision ${revision}</span>`;
   }
   const health = (!error && data?.health) || 'unknown';

@@ -45,6 +45,7 @@ test('a quota is added, fills up, refuses an edit, is changed and is removed', a
 
   await link(page, 'Cluster').click();
   await see(page, 'The prefix shop/ uses 98 % of its quota of bytes');
+  await see(page, 'raise the quota on the page Quotas');
   await visit(page, 'keys?key=shop/cart');
   await button(page, 'Edit').click();
   await page.getByLabel('Value').fill('y'.repeat(200));

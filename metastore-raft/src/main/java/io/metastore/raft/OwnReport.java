@@ -6,7 +6,9 @@ import io.metastore.core.message.MemberEvents;
 import io.metastore.core.message.MemberReport;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.QuotaStatus;
+import io.metastore.core.message.RevisionGap;
 import io.metastore.core.message.TrafficReport;
+import io.metastore.core.mvcc.RevisionGaps;
 import io.metastore.protocol.EpochMicros;
 import io.metastore.protocol.QuotaFigures;
 import io.metastore.protocol.logging.EventLog;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class OwnReport {
   private final Supplier<MemberReport> node;
   private final Supplier<List<QuotaStatus>> quotas;
+  private final Supplier<List<RevisionGap>> gaps;
   private final Executor reading;
   private final @Nullable EventLog events = EventLog.current();
   // Set by the front end, which opens after the node.
@@ -34,7 +37,12 @@ public final class OwnReport {
   private volatile @Nullable Autopilot autopilot; // set before the node starts
   private volatile BooleanSupplier ignoresList = () -> false; // set while the node starts
 
-  OwnReport(Supplier<MemberReport> node, Supplier<List<QuotaStatus>> quotas, Executor reading) {
+  OwnReport(
+      Supplier<MemberReport> node,
+      Supplier<List<QuotaStatus>> quotas,
+      Supplier<List<RevisionGap>> gaps,
+      Executor reading) {
+    this.gaps = gaps;
     this.node = node;
     this.quotas = quotas;
     this.reading = reading;
@@ -48,6 +56,8 @@ public final class OwnReport {
       StoreDamage damage,
       Replication replication,
       Executor reading) {
+    // The report and the metrics are needed most when the store cannot be read.
+    BooleanSupplier unreadable = () -> views.isDistrusted() || damage.known().isPresent();
     return new OwnReport(
         () ->
             MemberReport.newBuilder()
@@ -60,14 +70,14 @@ public final class OwnReport {
                 .setDamaged(damage.known().isPresent())
                 .setUnchosenSeries(replication.archiver().map(Archiver::unchosenSeries).orElse(""))
                 .build(),
-        // The report and the metrics are needed most when the store cannot be read.
-        () -> views.isDistrusted() || damage.known().isPresent() ? List.of() : store.quotas(),
+        () -> unreadable.getAsBoolean() ? List.of() : store.quotas(),
+        () -> unreadable.getAsBoolean() ? List.of() : views.query(RevisionGaps::of).gaps(),
         reading);
   }
 
   /** Returns a report without content. */
   public static OwnReport empty() {
-    return new OwnReport(MemberReport::getDefaultInstance, List::of, Runnable::run);
+    return new OwnReport(MemberReport::getDefaultInstance, List::of, List::of, Runnable::run);
   }
 
   /** Returns the executor for reports that may block. It ends with the member. */
@@ -101,6 +111,11 @@ public final class OwnReport {
   /** Returns the quotas of prefixes as this member knows them. Reads the store. */
   public List<QuotaStatus> quotas() {
     return quotas.get();
+  }
+
+  /** Returns the jumps of the store's revision, the oldest first. Costs as much as a get. */
+  public List<RevisionGap> gaps() {
+    return gaps.get();
   }
 
   /** Makes the report that a question for the status asks for. Needs no leader. */

@@ -5,6 +5,7 @@ import io.metastore.app.grpc.stub.OverviewGrpc;
 import io.metastore.core.message.CallerReport;
 import io.metastore.core.message.KeyInterval;
 import io.metastore.core.message.OverviewRequest;
+import io.metastore.core.message.RevisionGap;
 import io.metastore.tools.terminal.OutputRow;
 
 /** Resource {@code /session}: the client's user and permissions, and the store's revisions. */
@@ -36,7 +37,12 @@ final class SessionResource {
         .with("readable", Lists.transform(caller.getReadableList(), SessionResource::interval))
         .with("writable", Lists.transform(caller.getWritableList(), SessionResource::interval))
         .with("revision", caller.getRevision())
-        .with("compact_revision", caller.getCompactRevision());
+        .with("compact_revision", caller.getCompactRevision())
+        .with("gaps", Lists.transform(caller.getGapsList(), SessionResource::gap));
+  }
+
+  private static OutputRow gap(RevisionGap gap) {
+    return new OutputRow().with("from", gap.getFrom()).with("to", gap.getTo());
   }
 
   private static OutputRow interval(KeyInterval interval) {

@@ -50,6 +50,7 @@ record NodeOverview(Node node) implements OverviewSource {
     return CallerReport.newBuilder()
         .setRevision(store.revision())
         .setCompactRevision(Math.max(0, store.compactedRevision()))
+        .addAllGaps(node.report().gaps())
         .build();
   }
 

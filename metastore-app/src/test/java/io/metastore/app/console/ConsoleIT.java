@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.Metastore;
+import io.metastore.app.Command;
 import io.metastore.app.FakeTime;
 import io.metastore.app.ServerProcess;
 import io.metastore.app.ServerProcesses;
@@ -120,6 +122,31 @@ final class ConsoleIT {
     startOne();
     run("lists.test.js");
     run("proxies.test.js");
+  }
+
+  @Test
+  void afterARestore() throws Exception {
+    Path snapshot = folder.resolve("snapshot");
+    try (Metastore store =
+        Metastore.embedded(folder.resolve("lost")).withStorage("memory").open()) {
+      store.put("app/config", "one");
+      store.put("app/config", "two");
+      store.admin().saveSnapshot(snapshot);
+    }
+    String peer = "http://127.0.0.1:" + ServerProcess.peerPort(folder);
+    Command restore =
+        Command.inThisJvm(
+            "snapshot",
+            "restore",
+            snapshot.toString(),
+            "--data-dir=" + folder.resolve("data"),
+            "--name=n1",
+            "--storage=memory",
+            "--initial-advertise-peer-urls=" + peer,
+            "--initial-cluster=n1=" + peer);
+    assertEquals(0, restore.exitCode(), restore::toString);
+    startOne();
+    run("restored.test.js");
   }
 
   private void startOne() throws Exception {

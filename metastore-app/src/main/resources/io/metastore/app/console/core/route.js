@@ -22,7 +22,8 @@ export function go(page, place) {
 }
 
 /** Returns the revision in a parameter, if it is one. @param {string | undefined} text */
-export const revisionOf = (text) => (/^[1-9]\d{0,14}$/.test(text ?? '') ? Number(text) : undefined);
+export const revisionOf = (text) =>
+  /^[1-9]\d*$/.test(text ?? '') && Number.isSafeInteger(Number(text)) ? Number(text) : undefined;
 
 /** Returns the number of users who have left this tab. */
 export const visitNumber = () => Number(sessionStorage.getItem(VISIT));

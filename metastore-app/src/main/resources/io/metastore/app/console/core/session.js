@@ -8,6 +8,7 @@ import { createContext, useContext } from './preact.js';
 /** @import {View} from './preact.js' */
 /** @import {Quota} from './quotas.js' */
 /** @typedef {{key: Bytes, end: Bytes}} Interval */
+/** @typedef {{from: number, to: number}} Gap a jump of the revision at a restore */
 /**
  * @typedef {object} Session
  * @property {boolean} authentication
@@ -19,6 +20,7 @@ import { createContext, useContext } from './preact.js';
  * @property {Interval[]} writable
  * @property {number} revision
  * @property {number} compact_revision
+ * @property {Gap[]} [gaps] missing if a proxy has chosen a member of release 0.9.0
  */
 /**
  * @typedef {object} App

@@ -8,7 +8,7 @@ import { mayChange, useApp } from '../core/session.js';
 import { count, number } from '../core/units.js';
 import { Table } from '../parts/layout.js';
 import { filterOf, HistoryTools, isFiltered, OriginCells } from '../parts/origin.js';
-import { HistoryEnd } from '../parts/past.js';
+import { HistoryEnd, HistoryTable } from '../parts/past.js';
 import { Empty, loaded } from '../parts/states.js';
 import { Name } from '../parts/text.js';
 
@@ -73,9 +73,8 @@ function ChangeList({ prefix, place }) {
     return html`
       ${page.changes.length === 0
         ? html`<${Empty} icon="clock" title="No ${isFiltered(place) ? 'such ' : ''}changes in these revisions" />`
-        : html`<${Table} label="Changes" columns=${['#Revision', 'When', 'By', 'Change', 'Keys', 'Actions']}>
-            ${page.changes.map(row)}
-          <//>`}
+        : html`<${HistoryTable} label="Changes" columns=${['#Revision', 'When', 'By', 'Change', 'Keys', 'Actions']}
+            page=${page} place=${place} rows=${page.changes.map((each) => ({ ...each, row: row(each) }))} />`}
       <${HistoryEnd} page=${page} place=${place} />
     `;
   });

@@ -99,10 +99,10 @@ function State({ cluster }) {
     ['Newest backup', least(members.flatMap(backups), ago) ?? 'none by the members'],
   ];
   return html`
-    ${problems.map((each) => html`<${Notice} tone=${each.severity} title=${each.summary}>${each.remedy}<//>`)}
+    ${problems.map((each) => html`<${Notice} tone=${each.severity} title=${each.summary}>${forConsole(each.remedy)}<//>`)}
     ${problems.length === 0 && html`<${Notice} tone="good" title="The cluster is healthy" />`}
     <${Card} title="Members" actions=${html`<${Facts} of=${facts} />`}><${Members} cluster=${cluster} /><//>
-    ${notes.map((each) => html`<${Notice} title=${each.summary}>${forConsole(each.remedy)}<//>`)}
+    ${notes.map((each) => html`<${Notice} title=${each.summary}>${each.remedy}<//>`)}
     <div class="charts">
       ${CHARTS.map((chart, i) => html`<${Chart} ...${chart} readings=${readings(i)} />`)}
     </div>

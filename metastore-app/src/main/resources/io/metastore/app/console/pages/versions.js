@@ -6,10 +6,9 @@ import { html } from '../core/preact.js';
 import { go, link, revisionOf } from '../core/route.js';
 import { mayChange, useApp } from '../core/session.js';
 import { size } from '../core/units.js';
-import { Table } from '../parts/layout.js';
 import { Lines } from '../parts/lines.js';
 import { filterOf, HistoryTools, isFiltered, OriginCells } from '../parts/origin.js';
-import { HistoryEnd } from '../parts/past.js';
+import { HistoryEnd, HistoryTable } from '../parts/past.js';
 import { Empty, loaded } from '../parts/states.js';
 
 /** @import {Bytes} from '../core/bytes.js' */
@@ -75,9 +74,9 @@ export function KeyHistory({ path: key, place }) {
     return html`
       ${page.versions.length === 0
         ? html`<${Empty} icon="clock" title=${isFiltered(place) ? 'No such versions' : 'No versions of this key are kept'} />`
-        : html`<${Table} label="Versions" columns=${['From', 'To', '#Revision', 'When', 'By', 'Event', '#Size', 'Actions']}>
-            ${page.versions.map(row)}
-          <//>`}
+        : html`<${HistoryTable} label="Versions"
+            columns=${['From', 'To', '#Revision', 'When', 'By', 'Event', '#Size', 'Actions']}
+            page=${page} place=${place} rows=${page.versions.map((each, i) => ({ ...each, row: row(each, i) }))} />`}
       <${HistoryEnd} page=${page} place=${place} />
       ${from && to && html`<${Comparison} path=${key} from=${from} to=${to} />`}
     `;

@@ -53,6 +53,17 @@ final class EtcdAdoptionIT {
   }
 
   @Test
+  void aRestoreKeepsTheRevisionIfTheServerIsTold() throws Exception {
+    etcdctl("snapshot", "restore", "saved.db", "--data-dir=data");
+    try (ServerProcess server = ServerProcess.start(folder, "--keep-revision")) {
+      assertServes("saved", server);
+      // A jump would have left revision 3 in its gap.
+      etcdctl("--endpoints=" + server.endpoint(), "put", "key", "later");
+      etcdctl("--endpoints=" + server.endpoint(), "get", "key", "--rev=3");
+    }
+  }
+
+  @Test
   void aRestoreIsTakenOverOnceAndASecondOneIsNoticed() throws Exception {
     etcdctl("snapshot", "restore", "saved.db", "--data-dir=data");
     Path member = folder.resolve("data/member");

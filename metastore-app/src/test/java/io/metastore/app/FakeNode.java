@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -182,6 +183,11 @@ public final class FakeNode implements Node {
   @Override
   public MemoryBudget memory() {
     return memory;
+  }
+
+  @Override
+  public OptionalLong historyRevisions() {
+    return OptionalLong.of(4);
   }
 
   @Override

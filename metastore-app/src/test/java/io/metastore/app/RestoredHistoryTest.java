@@ -1,6 +1,7 @@
 package io.metastore.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,12 +13,16 @@ import io.metastore.api.Put;
 import io.metastore.api.Range;
 import io.metastore.api.RevisionOrigin;
 import io.metastore.api.Txn;
+import io.metastore.api.Watch;
+import io.metastore.api.WatchOptions;
+import io.metastore.api.WatchOutcome;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.protocol.history.KeyHistory;
 import io.metastore.protocol.history.PrefixChanges;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
+import io.metastore.testkit.storage.Seed;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -25,7 +30,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +72,74 @@ class RestoredHistoryTest {
         store.admin().saveSnapshot(temp.resolve("backup" + life));
         lost.add(put(store));
       }
+    }
+  }
+
+  /** A client that has seen no lost write is served as by a store without gaps. */
+  @Test
+  void compactionsAndWatchesCountOnlyWrites() throws Exception {
+    Random random = Seed.random("RestoredHistoryTest");
+    kept.add(1L);
+    // Index of the oldest write that the compactions have kept.
+    int oldest = 0;
+    for (int life = 0; life < 8; life++) {
+      EmbeddedSetup options =
+          Metastore.embedded(temp.resolve("store" + life)).withStorage("memory");
+      if (life > 0) {
+        options.restoreSnapshot(temp.resolve("backup" + (life - 1)));
+      }
+      try (Metastore store = options.open()) {
+        int writes = life == 0 ? 20 : random.nextInt(4);
+        for (int i = 0; i < writes; i++) {
+          kept.add(put(store));
+        }
+        if (life > 0) {
+          long newest = store.status().revision();
+          // These reach into the gap. The last one also reaches behind the first write.
+          int keep = writes + 1 + random.nextInt(8);
+          store.compact(newest - keep);
+          store.compact(newest - 1000);
+          oldest = Math.max(oldest, kept.size() - 1 - keep);
+          if (life == 7) {
+            store.compact(newest - writes);
+            oldest = kept.size() - 1 - writes;
+          }
+        }
+        store.admin().saveSnapshot(temp.resolve("backup" + life));
+        long next = put(store);
+        assertServed(store, oldest, next);
+        lost.add(next);
+      }
+    }
+  }
+
+  private void assertServed(Metastore store, int oldest, long next) {
+    for (int i = 0; i < kept.size(); i++) {
+      Range past = Range.of(KEY).at(kept.get(i));
+      if (i < oldest) {
+        assertCompacted(() -> store.range(past));
+      } else if (i > oldest) {
+        assertEquals(kept.get(i), store.range(past).first().orElseThrow().modRevision());
+      }
+      if (i >= oldest) {
+        assertEquals(i + 1 < kept.size() ? kept.get(i + 1) : next, changeAfter(store, kept.get(i)));
+      } else if (i < oldest - 1) {
+        assertEquals(0, changeAfter(store, kept.get(i)));
+      }
+    }
+    lost.forEach(revision -> assertEquals(0, changeAfter(store, revision)));
+  }
+
+  /**
+   * Returns the revision of the change that a watch gets after a revision; 0 if it is compacted.
+   */
+  private static long changeAfter(Metastore store, long revision) {
+    try (Watch watch = store.watch(WatchOptions.of(Keys.one(KEY)).from(revision + 1))) {
+      if (watch.hasNext()) {
+        return watch.next().revision();
+      }
+      assertInstanceOf(WatchOutcome.Compacted.class, watch.outcome().orElseThrow());
+      return 0;
     }
   }
 

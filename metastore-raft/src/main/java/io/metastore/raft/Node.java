@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -163,6 +164,9 @@ public interface Node extends AutoCloseable {
 
   /** Returns the figures of the store for monitoring. */
   StoreStatistics storeStatistics();
+
+  /** Returns the number of writes since the compaction mark; empty if the store cannot be read. */
+  OptionalLong historyRevisions();
 
   /** Returns the sizes of what waits in this member's memory, and their limits. */
   List<Backlog> backlogs();

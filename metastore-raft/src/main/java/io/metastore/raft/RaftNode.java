@@ -1,8 +1,10 @@
 package io.metastore.raft;
 
 import io.metastore.api.AutoCluster;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryPool;
+import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageSizes;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.apply.ApplyListeners;
@@ -18,6 +20,8 @@ import io.metastore.core.member.ClusterStore;
 import io.metastore.core.member.Upgrades;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
+import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.RevisionGaps;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
@@ -50,6 +54,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -316,6 +321,17 @@ final class RaftNode implements Node, TestHooks {
         replication.proposer().pendingCount(),
         StoreStatistics.Operations.of(views.operations()),
         clients.watches().statistics());
+  }
+
+  @Override
+  public OptionalLong historyRevisions() {
+    try (PublishedView view = views.acquire()) {
+      long oldest = Math.max(1, view.compactedRevision());
+      return OptionalLong.of(
+          RevisionGaps.of(view.view()).writesAfter(oldest, view.state().revision()));
+    } catch (MetastoreException | StorageException _) {
+      return OptionalLong.empty(); // Metrics outlast a closed or damaged store.
+    }
   }
 
   @Override

@@ -63,12 +63,12 @@ public final class OptionVariants {
   }
 
   /** Returns the same options for the last member of a cluster, which founds a new one. */
-  public static ClusterOptions forcingNew(ClusterOptions old) {
+  public static ClusterOptions forcingNew(ClusterOptions old, boolean keepsRevision) {
     return new ClusterOptions(
         old.initialCluster(),
         old.token(),
         old.entry(),
-        true,
+        new ClusterOptions.Recovery(true, keepsRevision),
         old.preVote(),
         old.strictReconfiguration(),
         old.learnersMax());

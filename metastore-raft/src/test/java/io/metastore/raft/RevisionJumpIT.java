@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Revisions after the ways back from a disaster. */
 class RevisionJumpIT {
@@ -66,6 +67,7 @@ class RevisionJumpIT {
         assertEquals(List.of("a"), keys(cluster.node("n1")));
         assertEquals("0", valueAt(cluster.node("n1"), 2));
         lost = putAfter(cluster.node("n1"), lost);
+        assertEquals(1, watchAfter(cluster.node("n1"), 3).getEventsCount());
         cluster.stop("n1");
         assertTrue(cluster.start("n1").awaitReady(TIMEOUT));
         assertEquals(lost, Nodes.all(cluster.node("n1")).getHeader().getRevision());
@@ -112,6 +114,24 @@ class RevisionJumpIT {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theLastMemberKeepsTheRevisionIfItIsTold(boolean interrupted) throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 2)) {
+      long last = put(cluster.node("n1"), "a", "1");
+      List.of("n2", "n1").forEach(cluster::stop);
+      Node sole = cluster.startForced("n1", /* keepsRevision= */ true);
+      if (interrupted) {
+        cluster.stop("n1");
+        Path data = cluster.data("n1");
+        Files.move(data.resolve(MemberFiles.FORCED), data.resolve(MemberFiles.FORCING));
+        sole = cluster.start("n1");
+      }
+      assertTrue(sole.awaitReady(TIMEOUT));
+      assertEquals(last + 1, put(sole, "b", "1"));
+    }
+  }
+
   static String valueAt(Node node, long revision) throws Exception {
     var range =
         RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).setRevision(revision);
@@ -129,7 +149,7 @@ class RevisionJumpIT {
     return revision;
   }
 
-  private static WatchResponse watchAfter(Node node, long lost) throws Exception {
+  static WatchResponse watchAfter(Node node, long lost) throws Exception {
     var watch =
         WatchCreateRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8("new"))

@@ -12,6 +12,9 @@ import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.TxnRequest;
+import io.metastore.raft.backup.MemberRestore;
+import io.metastore.raft.backup.StoppedMember;
+import io.metastore.raft.options.NodeOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -136,6 +139,24 @@ final class SalvageIT {
     assertTrue(
         salvaged.missing().getLast().startsWith("any writes after revision 22,"),
         salvaged.missing()::toString);
+  }
+
+  @Test
+  void noWatchGoesOnInAStoreThatLacksKeys() throws Exception {
+    damage(file(Keyspace.CURRENT), 50);
+    NodeOptions options = Nodes.options(temp.resolve("restored"), "rocksdb");
+    Path scratch = Files.createDirectory(temp.resolve("scratch"));
+    long last;
+    try (StoppedMember member =
+        StoppedMember.salvage(data(), options.engine(), scratch, Arrays::toString, _ -> {})) {
+      last = member.contents().header().getRevision();
+      MemberRestore.of(options, options.cluster()).run(member.contents(), MemberRestore.JUMP);
+    }
+    try (Node node = Nodes.startReady(options)) {
+      put(node, "new", "1");
+      assertTrue(RevisionJumpIT.watchAfter(node, last).getCanceled());
+      assertTrue(RevisionJumpIT.watchAfter(node, last - 1).getCanceled());
+    }
   }
 
   @ParameterizedTest

@@ -87,7 +87,7 @@ final class StoredDataIT {
   @MethodSource("fixtures")
   void aSingleMemberCanBeForcedIntoANewCluster(Fixture fixture) throws Exception {
     NodeOptions old = fixture.alone(2, fixture.unpack("cluster/n2", temp.resolve("n2")));
-    try (Node node = Nodes.startReady(with(old, OptionVariants.forcingNew(old.cluster())))) {
+    try (Node node = Nodes.startReady(with(old, OptionVariants.forcingNew(old.cluster(), false)))) {
       answers(fixture, "cluster").assertContents(node);
     }
   }

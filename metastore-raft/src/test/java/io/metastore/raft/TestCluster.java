@@ -201,7 +201,13 @@ public final class TestCluster implements AutoCloseable {
 
   /** Starts a member as the only one of a new cluster. */
   Node startForced(String name) throws Exception {
-    return start(options(name, Nodes.provider(engine), OptionVariants.forcingNew(founding())));
+    return startForced(name, /* keepsRevision= */ false);
+  }
+
+  Node startForced(String name, boolean keepsRevision) throws Exception {
+    return start(
+        options(
+            name, Nodes.provider(engine), OptionVariants.forcingNew(founding(), keepsRevision)));
   }
 
   /** Returns the options of a new cluster with all members that have a peer URL. */

@@ -243,7 +243,12 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
       subscribedFrom = revision;
       wantedFrom = position.startRevision();
       fragments.clear();
-      shared.subscribe(this, create.toBuilder().setStartRevision(revision).build());
+      shared.subscribe(
+          this,
+          create.toBuilder()
+              .setStartRevision(revision)
+              .setMetastoreClusterId(position.clusterId())
+              .build());
     }
 
     @Override
@@ -299,7 +304,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
 
     private void checkHistory(WatchResponse created) {
       ResponseHeader now = created.getHeader();
-      if (position.isForeign(now)) {
+      if (position.isForeign(created)) {
         endInOtherHistory(now);
       } else if (!accepted && position.isAheadOf(now)) {
         shared.pause(this);

@@ -93,11 +93,21 @@ final class WatchPosition {
     startRevision = Math.max(startRevision, revision + 1);
   }
 
-  /** Returns true if a header is from another cluster. A proxy may send no id. */
-  boolean isForeign(ResponseHeader header) {
-    return newest.getClusterId() != 0
-        && header.getClusterId() != 0
-        && header.getClusterId() != newest.getClusterId();
+  /** Returns the cluster that the position belongs to; 0 if it is unknown. */
+  long clusterId() {
+    return newest.getClusterId();
+  }
+
+  /**
+   * Returns true if a watch was created in another cluster, unless that one has all the revisions
+   * that this watch has heard of. A proxy may send no id.
+   */
+  boolean isForeign(WatchResponse created) {
+    long id = created.getHeader().getClusterId();
+    return clusterId() != 0
+        && id != 0
+        && id != clusterId()
+        && created.getMetastoreSharedRevision() < Math.max(newest.getRevision(), startRevision - 1);
   }
 
   /** Returns true if the watch has seen a higher revision than that of a header. */

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Makes a member in a data directory that {@code etcdutl snapshot restore} has filled. All members
  * of such a cluster have the same data, which is not so after etcd has run. A start that is killed
  * leaves an unfinished restore, which the next start repeats. The snapshot may lack writes, so the
- * revision jumps as in every restore. Stateless.
+ * revision jumps as in every restore, unless the operator has bumped it or keeps it. Stateless.
  */
 final class EtcdAdoption {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdAdoption.class);
@@ -86,7 +86,8 @@ final class EtcdAdoption {
           .addKeyValue("members", new TreeMap<>(restore.cluster().initialCluster()))
           .log("adopting a restored snapshot of etcd");
       AdoptionMark.write(directory);
-      var _ = restore.run(etcd.contents(), MemberRestore.JUMP);
+      boolean chosen = etcd.isBumped() || config.cluster().recovery().keepsRevision();
+      var _ = restore.run(etcd.contents(), chosen ? 0 : MemberRestore.JUMP);
     }
     return true;
   }

@@ -150,7 +150,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws ConfigException, StartException, IOException {
-    long bump = bump();
+    checkRevisionFlags();
     RestorePoint until = point == null ? RestorePoint.NEWEST : ArchivePoint.parse(spec, point);
     Optional<Location> remote = ArchivePoint.remote(spec, source);
     Path file = Path.of(remote.isEmpty() ? source : "");
@@ -174,6 +174,8 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     }
     ServerConfig config = ServerConfig.ofRestore(SettingFlags.given(spec), streams.environment());
     MemberRestore restore = restoreOf(config);
+    boolean chosen = markCompacted || keepRevision || config.cluster().recovery().keepsRevision();
+    long bump = chosen ? bumpRevision : MemberRestore.JUMP;
     AuditLog audit = AuditLog.OFF;
     AuditLine.Outcome outcome = AuditLine.Outcome.FAILED;
     try {
@@ -213,7 +215,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     }
   }
 
-  private long bump() {
+  private void checkRevisionFlags() {
     if (bumpRevision < 0 || (bumpRevision > 0) != markCompacted) {
       throw new ParameterException(
           spec.commandLine(),
@@ -223,7 +225,6 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--keep-revision and --bump-revision exclude each other");
     }
-    return keepRevision || markCompacted ? bumpRevision : MemberRestore.JUMP;
   }
 
   private MemberRestore restoreOf(ServerConfig config) throws StartException {

@@ -105,6 +105,7 @@ final class AutoClusterSettings {
             Settings.INITIAL_CLUSTER_STATE,
             Settings.REPLICA,
             Settings.FORCE_NEW_CLUSTER,
+            Settings.KEEP_REVISION,
             Settings.MAX_LEARNERS,
             Settings.STRICT_RECONFIG_CHECK,
             DiscoverySettings.DISCOVERY_SRV),

@@ -205,7 +205,8 @@ final class ServerConfigReader {
         peers.initialCluster(),
         found.get(Settings.INITIAL_CLUSTER_TOKEN),
         peers.entry(),
-        found.get(Settings.FORCE_NEW_CLUSTER),
+        new ClusterOptions.Recovery(
+            found.get(Settings.FORCE_NEW_CLUSTER), found.get(Settings.KEEP_REVISION)),
         found.get(Settings.PRE_VOTE),
         found.get(Settings.STRICT_RECONFIG_CHECK),
         found.get(Settings.MAX_LEARNERS));

@@ -130,6 +130,12 @@ public final class Settings {
           "force-new-cluster",
           CLUSTER,
           "Continue alone, because the majority of this member's cluster is lost for good.");
+  static final Setting<Boolean> KEEP_REVISION =
+      Setting.offByDefault(
+          "keep-revision",
+          CLUSTER,
+          "Go on from the old revision after a restore or --force-new-cluster, instead of jumping"
+              + " ahead. The revisions of lost writes are then given out again.");
   static final Setting<Duration> FINALIZE_UPGRADES_AFTER =
       new Setting<>(
           "finalize-upgrades-after",
@@ -312,6 +318,7 @@ public final class Settings {
           INITIAL_CLUSTER_TOKEN,
           REPLICA,
           FORCE_NEW_CLUSTER,
+          KEEP_REVISION,
           FINALIZE_UPGRADES_AFTER,
           HEARTBEAT_INTERVAL,
           ELECTION_TIMEOUT,

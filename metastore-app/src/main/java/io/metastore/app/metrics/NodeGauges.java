@@ -160,6 +160,10 @@ public final class NodeGauges {
         "etcd_debugging_mvcc_compact_revision",
         "The revision of the last compaction in store.",
         () -> node.storeStatistics().compactedRevision());
+    metrics.polledGauges(
+        "metastore_history_revisions",
+        "Revisions in the history. Those that a restore has jumped over do not count.",
+        out -> node.historyRevisions().ifPresent(out::call));
     metrics.polledGauge(
         "etcd_debugging_mvcc_keys_total",
         "Total number of keys.",

@@ -44,6 +44,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -286,6 +287,22 @@ final class SnapshotCommandTest {
     }
     try (SnapshotFile saved = SnapshotFile.open(temp.resolve("saved"), true)) {
       assertTrue(saved.contents().header().getRevision() > 1_000_000_000, this::out);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1000})
+  void theSettingKeepsTheRevisionUnlessTheRestoreBumpsIt(long bump) throws Exception {
+    Path settings = Files.writeString(temp.resolve("yaml"), "keep-revision: true");
+    String data = "--data-dir=" + temp.resolve("data");
+    List<Object> words = new ArrayList<>(List.of("snapshot", "restore", data, "--storage=memory"));
+    words.addAll(List.of(snapshot(SnapshotFormat.METASTORE), "--config-file=" + settings));
+    words.addAll(bump == 0 ? List.of() : List.of("--bump-revision=" + bump, "--mark-compacted"));
+    assertEquals(0, run(words.toArray()), this::err);
+    assertEquals(0, run("snapshot", "save", temp.resolve("saved"), data), this::err);
+    try (SnapshotFile saved = SnapshotFile.open(temp.resolve("saved"), true)) {
+      assertEquals(
+          new Backup().header().getRevision() + bump, saved.contents().header().getRevision());
     }
   }
 

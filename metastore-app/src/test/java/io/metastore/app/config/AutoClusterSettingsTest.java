@@ -64,6 +64,7 @@ final class AutoClusterSettingsTest {
         ON + "auto-cluster-voters=4|must be 3 or 5",
         ON + "force-new-cluster=true|is for a fixed list",
         ON + "initial-cluster=default=http://localhost:2380|is for a fixed list",
+        ON + "keep-revision=true|is for a fixed list",
         ON + "listen-peer-urls=http://127.0.0.1:1,http://127.0.0.1:2|must be one URL",
       })
   void aContradictionIsNamed(String flags, String reason) {

@@ -195,6 +195,7 @@ final class HttpEndpointsTest {
             "etcd_mvcc_db_total_size_in_bytes 4096.0",
             "etcd_debugging_mvcc_keys_total 3.0",
             "etcd_debugging_mvcc_current_revision 5.0",
+            "metastore_history_revisions 4.0",
             "etcd_mvcc_put_total 8.0",
             "# TYPE etcd_mvcc_put_total counter",
             "etcd_debugging_mvcc_put_total 8.0",

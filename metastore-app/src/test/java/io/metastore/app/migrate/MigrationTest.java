@@ -2,6 +2,7 @@ package io.metastore.app.migrate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -45,6 +46,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -148,6 +150,16 @@ final class MigrationTest {
       txn.addSuccess(RequestOp.newBuilder().setRequestPut(put(key, bytes)));
     }
     var _ = KVGrpc.newBlockingStub(old).txn(txn.build());
+  }
+
+  @Test
+  void aSourceWhoseRevisionHasJumpedIsCopiedAnew() throws Exception {
+    put(old, "a");
+    assertTrue(isEqual(), steps::toString);
+    source.close();
+    source =
+        OurNode.startReady(temp.resolve("source"), "memory", Map.of("force-new-cluster", "true"));
+    assertTrue(assertTimeoutPreemptively(Duration.ofMinutes(2), this::isEqual), steps::toString);
   }
 
   @Test

@@ -95,7 +95,7 @@ public final class InstanceAddress {
             Map.of(name, List.of(url)),
             settings.token(),
             ClusterEntry.JOIN_AS_LEARNER,
-            /* forceNew= */ false,
+            ClusterOptions.Recovery.NONE,
             base.cluster().preVote(),
             /* strictReconfiguration= */ true,
             LEARNERS_MAX);

@@ -126,7 +126,7 @@ public record MemberRestore(
    * @throws BackupException if the backup is damaged
    */
   public Restored run(BackupSource backup, long bump) throws StartException, BackupException {
-    NewRevision rule = NewRevision.of(bump);
+    NewRevision rule = NewRevision.of(bump, backup.header());
     BackupHeader header = header(backup.header(), rule.bump(), version(backup.header(), rule));
     if (!(backup instanceof BackupFile file && file.isCheckpoint())) {
       return run(rule, directory -> copy(directory, backup, header, rule));

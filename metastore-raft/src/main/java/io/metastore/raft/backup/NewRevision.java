@@ -3,6 +3,7 @@ package io.metastore.raft.backup;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.member.StoredVersion;
+import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.mvcc.RevisionJump;
 import io.metastore.core.mvcc.StoreState;
@@ -37,6 +38,20 @@ public record NewRevision(long bump, boolean jumps, long known, long withoutCloc
   }
 
   /**
+   * Returns the rule for a backup. Any client may have seen a key that an incomplete one lacks, so
+   * none may go on across its gap. A bump to the time of the salvage compacts all their revisions.
+   */
+  static NewRevision of(long bump, BackupHeader backup) {
+    NewRevision rule = of(bump);
+    long salvaged = backup.getDescent().getIncompleteMicros();
+    if (!rule.jumps || salvaged == 0) {
+      return rule;
+    }
+    long mark = RevisionJump.target(backup.getRevision(), salvaged, rule.withoutClock);
+    return new NewRevision(mark - backup.getRevision(), true, 0, rule.withoutClock);
+  }
+
+  /**
    * Returns the rule for a jump.
    *
    * @param count number of jumps that the backup lacks, with this one
@@ -51,7 +66,7 @@ public record NewRevision(long bump, boolean jumps, long known, long withoutCloc
       return jumpNow(engine);
     }
     if (jumps) {
-      RevisionJump.atFirstEntry(engine);
+      RevisionJump.atFirstEntry(engine, true);
     }
     return filled;
   }

@@ -10,6 +10,7 @@ import io.metastore.core.apply.StateMachine;
 import io.metastore.core.backup.store.ReadableStore;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreMeta;
+import io.metastore.core.mvcc.StoredDescent;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.StartException;
@@ -49,6 +50,14 @@ final class Salvage {
 
   /** Fills an empty engine. */
   void copy(EngineOptions options, StorageEngine copy) throws IOException, StartException {
+    copyReadable(options, copy);
+    if (incomplete) {
+      StoredDescent.markIncomplete(copy, System.currentTimeMillis() * 1000);
+    }
+  }
+
+  private void copyReadable(EngineOptions options, StorageEngine copy)
+      throws IOException, StartException {
     Path folder = directory.folders().current();
     if (!Files.isDirectory(folder)) {
       throw StartException.damaged(folder + " is missing");

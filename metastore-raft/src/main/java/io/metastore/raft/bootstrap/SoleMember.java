@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * Change of a member into the only one of a new cluster, because the majority of its cluster is
  * lost. The member applies its whole log: entries of which it does not know whether they are
  * committed may have been acknowledged by the others. Its revision then {@linkplain RevisionJump
- * jumps} over those that only the others had.
+ * jumps} over those that only the others had, unless the operator keeps it.
  *
  * <p>The new cluster has another id, so that a lost member that comes back is a stranger and cannot
  * lead this one. The store is changed first, and no longer fits the old cluster then. So every
@@ -117,11 +117,17 @@ final class SoleMember {
       throws StartException, IOException {
     try (StorageEngine engine =
         NodeStorage.open(options.engine(), directory, options.tuning().memoryBytes())) {
+      Path marker = directory.path().resolve(MemberFiles.FORCING);
+      // The start that completes an interrupted change may lack the options.
+      boolean keepsRevision =
+          options.cluster().forceNew()
+              ? options.cluster().recovery().keepsRevision()
+              : Files.size(marker) > 0;
       StoreState state;
       try (StateMachine store = StateMachine.open(engine, LocalProposals.NONE)) {
         requireData(directory, store.state());
-        ClosedFolders.close(
-            Files.write(directory.path().resolve(MemberFiles.FORCING), new byte[0]));
+        DurableFiles.write(marker, keepsRevision ? new byte[] {1} : new byte[0]);
+        ClosedFolders.close(marker);
         DurableFiles.syncDirectory(directory.path());
         LogReplay.applyAll(directory, store);
         state = store.state();
@@ -133,6 +139,10 @@ final class SoleMember {
       StoredDescent.leave(engine, old.clusterId());
       if (state.isMirror()) {
         return state; // The revisions of a migration are those of its source.
+      }
+      if (keepsRevision) {
+        RevisionJump.atFirstEntry(engine, false);
+        return state;
       }
       // An older version would cost the history, of which this may be the last copy.
       NewRevision.warnIfRaised(StoredVersion.raise(engine, ClusterVersion.V8));

@@ -32,7 +32,10 @@ public final class MemberFiles {
   /** File that records {@code --force-new-cluster} until a start without it. */
   public static final String FORCED = "forced-new-cluster";
 
-  /** File that exists from the first change of {@code --force-new-cluster} to its last. */
+  /**
+   * File that exists from the first change of {@code --force-new-cluster} to its last. It is empty
+   * unless the revision is kept.
+   */
   public static final String FORCING = "forcing-new-cluster";
 
   /** File that tells a start how the last run ended. */

@@ -163,7 +163,7 @@ final class Cluster implements AutoCloseable {
         known.stream().collect(Collectors.toMap(Member::name, member -> List.of(member.url()))),
         "seed-" + stage.plan.seed(),
         joining ? ClusterEntry.ADDED : ClusterEntry.FOUND,
-        /* forceNew= */ false,
+        ClusterOptions.Recovery.NONE,
         stage.plan.preVote(),
         stage.plan.strict(),
         LEARNERS_MAX);

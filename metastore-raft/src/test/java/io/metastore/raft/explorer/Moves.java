@@ -45,7 +45,7 @@ record Moves(Stage stage, Cluster cluster, Losses losses) {
               urls,
               old.token(),
               old.entry(),
-              old.forceNew(),
+              old.recovery(),
               old.preVote(),
               old.strictReconfiguration(),
               old.learnersMax());

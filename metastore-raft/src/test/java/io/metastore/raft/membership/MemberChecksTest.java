@@ -109,7 +109,8 @@ class MemberChecksTest {
         log,
         () -> 100,
         1,
-        new ClusterOptions(Map.of(), "token", ClusterEntry.FOUND, false, true, strict, 1),
+        new ClusterOptions(
+            Map.of(), "token", ClusterEntry.FOUND, ClusterOptions.Recovery.NONE, true, strict, 1),
         Duration.ofHours(1));
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Election;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.InstanceRegistry;
 import io.metastore.api.Keys;
 import io.metastore.api.ListeningWatch;
@@ -24,12 +25,14 @@ import io.metastore.testkit.network.LinkFault;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -109,6 +112,41 @@ final class RestoredStoreTest {
       }
       store.put("/c/a", "new");
       assertEquals("a(saved)=new", changes.nextChange());
+    } finally {
+      server.close();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "true, false", "false, true", "true, true"})
+  void watchGoesOnInARestoredClusterUnlessItHasSeenALostWrite(
+      boolean losesWrite, boolean keepsRevision, @TempDir Path temp) throws Exception {
+    Path backup = temp.resolve("backup");
+    Metastore server = open("old", "saved", 0);
+    try (Link link = Link.open(local(0), address);
+        Metastore store = Patient.to("http://127.0.0.1:" + link.address().getPort()).connect();
+        Watch watch = store.watch(WatchOptions.of(Keys.prefix("/c/")).from(1))) {
+      long last = server.put("/c/a", "last").revision();
+      server.admin().saveSnapshot(backup);
+      long seen = losesWrite ? server.put("/c/a", "lost").revision() : last;
+      Await.until("the watch is current", () -> watch.next().revision() == seen);
+
+      link.setFault(new LinkFault.Cut());
+      server.close();
+      EmbeddedSetup restored = Metastore.embedded(temp.resolve("data")).withStorage("memory");
+      if (keepsRevision) {
+        restored.restoreSnapshot(backup, 0);
+      } else {
+        restored.restoreSnapshot(backup);
+      }
+      server = restored.servingClients(address).open();
+      long next = server.put("/c/a", "new").revision();
+      link.setFault(new LinkFault.None());
+
+      assertEquals(!losesWrite, watch.hasNext());
+      if (!losesWrite) {
+        assertEquals(next, watch.next().revision());
+      }
     } finally {
       server.close();
     }

@@ -141,6 +141,15 @@ public final class BoltFile implements Closeable {
 
   /** Returns the greatest key of a bucket; empty if it has none. */
   public Optional<byte[]> lastKey(String bucket) throws IOException {
+    return lastLeaf(bucket).map(page -> page.key(page.count() - 1));
+  }
+
+  /** Returns the value of the greatest key of a bucket; empty if it has none. */
+  public Optional<byte[]> lastValue(String bucket) throws IOException {
+    return lastLeaf(bucket).map(page -> page.value(page.count() - 1));
+  }
+
+  private Optional<BoltPage> lastLeaf(String bucket) throws IOException {
     visited = 0;
     BoltPage page =
         switch (buckets.get(bucket)) {
@@ -153,9 +162,7 @@ public final class BoltFile implements Closeable {
       level++;
       page = page(page.child(page.count() - 1), level);
     }
-    return page == null || page.count() == 0
-        ? Optional.empty()
-        : Optional.of(page.key(page.count() - 1));
+    return Optional.ofNullable(page).filter(leaf -> leaf.count() > 0);
   }
 
   private BoltPage page(long number, int level) throws IOException {

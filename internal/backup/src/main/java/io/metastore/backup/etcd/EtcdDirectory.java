@@ -211,6 +211,11 @@ public final class EtcdDirectory implements Closeable {
     return keys.found();
   }
 
+  /** Returns true if a restore with {@code --bump-revision} has made the newest revision. */
+  public boolean isBumped() throws IOException {
+    return database.isBumped();
+  }
+
   /** Returns the number of members in etcd's cluster. */
   public int members() throws IOException {
     return database.members();

@@ -173,6 +173,18 @@ public final class EtcdFile implements BackupSource, Closeable {
         : EtcdSchema.NEVER_COMPACTED;
   }
 
+  /**
+   * Returns true if etcdutl has raised the revision, and etcd has not run since. It writes an empty
+   * entry there, and schedules a compaction that etcd finishes at its start.
+   */
+  boolean isBumped() throws IOException {
+    long mark = header.getCompactedRevision();
+    byte[] bump = EtcdSchema.revision(new EtcdRevision(mark, 0), false);
+    return header.getPurgedRevision() < mark
+        && Arrays.equals(bump, file.lastKey(EtcdSchema.KEYS).orElse(null))
+        && file.lastValue(EtcdSchema.KEYS).orElseThrow().length == 0;
+  }
+
   private long newestRevision() throws IOException {
     Optional<byte[]> last = file.lastKey(EtcdSchema.KEYS);
     return last.filter(EtcdSchema::isRevision)

@@ -110,6 +110,12 @@ public final class EtcdFileBuilder implements BackupSink, Closeable {
         header.getDescent().getGapsList().stream()
             .mapToLong(RevisionGap::getTo)
             .reduce(header.getCompactedRevision(), Math::max);
+    if (mark == header.getRevision() && mark == header.getDescent().getFirstRevision()) {
+      // No key may have the revision of a restore, and etcdutl adds its bump to that of the last
+      // entry. Its own empty entries have sub-revision 0.
+      byte[] place = EtcdSchema.revision(new EtcdRevision(mark, Integer.MAX_VALUE), false);
+      file.put(EtcdSchema.KEYS, place, NOTHING);
+    }
     putCompaction(EtcdSchema.SCHEDULED_COMPACTION, mark);
     putCompaction(EtcdSchema.FINISHED_COMPACTION, header.getPurgedRevision());
   }

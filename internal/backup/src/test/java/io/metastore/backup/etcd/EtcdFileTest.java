@@ -1,12 +1,14 @@
 package io.metastore.backup.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.BackupSink;
+import io.metastore.backup.bolt.BoltFile;
 import io.metastore.backup.bolt.BoltFileBuilder;
 import io.metastore.backup.bolt.BoltFilePages;
 import io.metastore.core.message.AlarmMember;
@@ -15,6 +17,7 @@ import io.metastore.core.message.AuthSwitch;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
+import io.metastore.core.message.Descent;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.OriginRecord;
@@ -29,6 +32,7 @@ import io.metastore.testkit.storage.Seed;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,6 +45,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class EtcdFileTest {
   private static final int PAGE_BYTES = 4096;
@@ -179,6 +185,45 @@ final class EtcdFileTest {
         long size = stream.fileBytes() + EtcdFileStream.HASH_BYTES;
         assertEquals(size, Files.copy(stream, path));
       }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', 20, true", "'', 500, false", "a key, 20, false"})
+  void aBumpIsAnEmptyEntryWithAnUnfinishedCompaction(String value, long finished, boolean bumped)
+      throws IOException {
+    byte[] place = EtcdSchema.revision(new EtcdRevision(500, 0), false);
+    try (BoltFileBuilder builder = new BoltFileBuilder(EtcdSchema.BUCKETS, folder, 100_000);
+        OutputStream out = Files.newOutputStream(path)) {
+      builder.put(EtcdSchema.KEYS, place, EtcdSchema.text(value));
+      builder.put(EtcdSchema.META, EtcdSchema.text(EtcdSchema.SCHEDULED_COMPACTION), place);
+      builder.put(
+          EtcdSchema.META,
+          EtcdSchema.text(EtcdSchema.FINISHED_COMPACTION),
+          EtcdSchema.revision(new EtcdRevision(finished, 0), false));
+      BoltFilePages pages = builder.open((_, reference) -> reference);
+      for (byte[] page = pages.next(); page != null; page = pages.next()) {
+        out.write(page);
+      }
+    }
+    try (EtcdFile file = EtcdFile.open(path, false)) {
+      assertEquals(bumped, file.isBumped());
+    }
+  }
+
+  @Test
+  void theLastEntryHasTheRevisionOfAJumpAndIsNoBump() throws IOException {
+    Descent.Builder jumped = Descent.newBuilder().setFirstRevision(9000);
+    jumped.addGapsBuilder().setFrom(200).setTo(9000);
+    write(HEADER.toBuilder().setRevision(9000).setDescent(jumped).build());
+    try (BoltFile file = BoltFile.open(FileChannel.open(path), "", Files.size(path))) {
+      assertEquals(9000, EtcdSchema.revision(file.lastKey(EtcdSchema.KEYS).orElseThrow()).main());
+    }
+    try (EtcdFile file = EtcdFile.open(path, true)) {
+      assertFalse(file.isBumped());
+      Collector read = new Collector();
+      file.copyTo(read);
+      assertEquals(versions(), read.versions);
     }
   }
 

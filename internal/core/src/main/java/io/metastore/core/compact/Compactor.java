@@ -147,7 +147,7 @@ public final class Compactor {
     try {
       if (mark > done) {
         // The changes of a mirror are not counted, but each revision has at least one.
-        pace.wrote(Math.max(changesSoFar - changes, state.revision() - written));
+        pace.wrote(state.isMirror() ? state.revision() - written : changesSoFar - changes);
         if (pace.isStepDue()) {
           stepDue.signal();
         }

@@ -13,6 +13,10 @@ import java.util.List;
  *   gap              41 … 8999                     the store at 9000 is the store at 40
  * </pre>
  *
+ * <p><b>A client that has seen no lost revision is served as by a store without the gap.</b> Its
+ * watch from 41 goes on at 9001, and its compaction at 9020 - 30 keeps 30 writes. <b>A read at a
+ * lost revision fails, and so does a watch that goes on after one.</b>
+ *
  * @param gaps the oldest first
  */
 public record RevisionGaps(List<RevisionGap> gaps) {
@@ -35,6 +39,26 @@ public record RevisionGaps(List<RevisionGap> gaps) {
       }
     }
     return revision;
+  }
+
+  /** Returns the revision of the first write after a revision that is in no gap. */
+  public long next(long revision) {
+    long last = revision;
+    for (RevisionGap gap : gaps) {
+      if (last == gap.getFrom()) {
+        last = gap.getTo();
+      }
+    }
+    return last + 1;
+  }
+
+  /** Returns the number of writes after a revision, up to the store's newest one. */
+  public long writesAfter(long revision, long newest) {
+    long writes = newest - revision;
+    for (RevisionGap gap : gaps) {
+      writes -= Math.max(0, gap.getTo() - Math.max(revision, gap.getFrom()));
+    }
+    return writes;
   }
 
   /** Returns the revision that is a number of writes before the store's newest one. */

@@ -48,7 +48,7 @@ public final class RevisionJump {
    * @param timeMicros time of the jump, since 1970
    * @param withoutClock size of the jump if {@code known} is ahead of the clock
    */
-  static long target(long known, long timeMicros, long withoutClock) {
+  public static long target(long known, long timeMicros, long withoutClock) {
     long ofClock = (timeMicros - START_MICROS) / MICROS_PER_REVISION;
     return known > ofClock + LENGTH_MIN
         ? known + withoutClock
@@ -82,10 +82,14 @@ public final class RevisionJump {
     return state;
   }
 
-  /** Records durably that a store jumps at its first log entry. Needs cluster version 8. */
-  public static void atFirstEntry(StorageEngine engine) {
+  /** Records durably whether a store jumps at its first log entry. A jump needs version 8. */
+  public static void atFirstEntry(StorageEngine engine, boolean jumps) {
     WriteBatch batch = new WriteBatch();
-    batch.put(Keyspace.META, StoreMeta.JUMP_KEY, new byte[] {1});
+    if (jumps) {
+      batch.put(Keyspace.META, StoreMeta.JUMP_KEY, new byte[] {1});
+    } else {
+      batch.delete(Keyspace.META, StoreMeta.JUMP_KEY);
+    }
     engine.commit(batch);
     engine.flush();
   }

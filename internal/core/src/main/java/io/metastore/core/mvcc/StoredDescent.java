@@ -59,6 +59,27 @@ public final class StoredDescent {
         .addAllAncestors(parent.getAncestorsList().stream().limit(ANCESTORS_MAX - 1).toList());
   }
 
+  /** Returns the last revision that a store has from a cluster; 0 if that is no ancestor. */
+  public static long sharedRevision(StorageView view, long clusterId) {
+    long shared = Long.MAX_VALUE;
+    for (Ancestor ancestor : of(view).getAncestorsList()) {
+      shared = Math.min(shared, ancestor.getRevision());
+      if (ancestor.getClusterId() == clusterId) {
+        return shared;
+      }
+    }
+    return 0;
+  }
+
+  /** Records that a salvaged store lacks something, at a time in microseconds since 1970. */
+  public static void markIncomplete(StorageEngine engine, long timeMicros) {
+    WriteBatch batch = new WriteBatch();
+    try (StorageView view = engine.view()) {
+      put(batch, of(view).toBuilder().setIncompleteMicros(timeMicros).build());
+    }
+    engine.commit(batch);
+  }
+
   /** Records durably that a store takes its history, and so its id, from a cluster to a new one. */
   public static void leave(StorageEngine engine, long clusterId) {
     WriteBatch batch = new WriteBatch();

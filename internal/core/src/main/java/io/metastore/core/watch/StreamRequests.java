@@ -105,19 +105,29 @@ final class StreamRequests {
     Watcher watch = Watcher.of(stream, id, request, store.revision());
     watches.add(watch);
     permissions.added(watch);
-    answer(store.revision(), WatchResponse.newBuilder().setWatchId(id).setCreated(true));
-    long readable = Math.max(watch.next, store.compactedRevision());
-    if (readable != store.revision() + 1) {
-      readable = hub.skipGap(readable);
-    }
-    if (readable != watch.next) {
-      cancelCompacted(watch, readable);
+    WatchStart start = start(watch.next, request.getMetastoreClusterId(), store);
+    watch.next = start.next();
+    answer(
+        store.revision(),
+        WatchResponse.newBuilder()
+            .setWatchId(id)
+            .setCreated(true)
+            .setMetastoreSharedRevision(start.sharedRevision()));
+    if (start.readable() != start.next()) {
+      cancelCompacted(watch, start.readable());
       return;
     }
     hub.post(new HubMessage.SyncRequested(watch, store.revision()));
     if (watches.isFirstToNotify(watch)) {
       hub.post(new HubMessage.ProgressWanted(stream));
     }
+  }
+
+  private WatchStart start(long revision, long clusterId, StoreState store) {
+    boolean foreign = clusterId != 0 && clusterId != hub.headers().apply(0).getClusterId();
+    return revision == store.revision() + 1 && !foreign
+        ? WatchStart.at(revision)
+        : WatchStart.of(hub.views(), revision, foreign ? clusterId : 0);
   }
 
   private String refusal(WatchCreateRequest request) {

@@ -1,7 +1,6 @@
 package io.metastore.core.watch;
 
 import io.metastore.api.error.ErrorCode;
-import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.core.apply.PublicationListener;
 import io.metastore.core.apply.PublishedViews;
@@ -9,8 +8,6 @@ import io.metastore.core.auth.AuthState;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.mvcc.Change;
 import io.metastore.core.mvcc.PublishedView;
-import io.metastore.core.mvcc.RevisionGaps;
-import io.metastore.core.mvcc.RevisionJump;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.TaskScope;
 import java.util.List;
@@ -214,16 +211,8 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
     return views.state();
   }
 
-  /** Returns the revision that a client must go on from if its own is lost, or else its own. */
-  long skipGap(long revision) {
-    try (PublishedView view = views.acquire()) {
-      long next = view.revisionToRead() + 1;
-      return revision > next && RevisionJump.isAwaited(view.view())
-          ? next
-          : RevisionGaps.of(view.view()).skip(revision);
-    } catch (MetastoreException closed) {
-      return revision; // The stream ends with the store.
-    }
+  PublishedViews views() {
+    return views;
   }
 
   /** Returns users and roles, at least as new as every event that the hub has received. */

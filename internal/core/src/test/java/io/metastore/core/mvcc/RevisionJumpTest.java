@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.Engines;
+import io.metastore.core.message.RevisionGap;
 import io.metastore.testkit.storage.Seed;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,6 +64,18 @@ final class RevisionJumpTest {
       StoreState state = RevisionJump.now(engine, 7, 0, 1000, /* knowsGaps= */ false);
       assertEquals(List.of(1007L, 1007L), List.of(state.revision(), state.compactedRevision()));
     }
+  }
+
+  @Test
+  void writesAreCountedWithoutTheGaps() {
+    RevisionGaps gaps =
+        new RevisionGaps(
+            List.of(
+                RevisionGap.newBuilder().setFrom(40).setTo(1000).build(),
+                RevisionGap.newBuilder().setFrom(1000).setTo(5000).build()));
+    assertEquals(
+        List.of(59L, 20L, 20L, 20L, 15L),
+        Stream.of(1, 40, 500, 5000, 5005).map(mark -> gaps.writesAfter(mark, 5020)).toList());
   }
 
   @Test

@@ -23,22 +23,34 @@ public record ReadableRevisions(Metastore store, Bytes key) {
 
   /** Returns the first readable revision from a given one on, which must not be in the future. */
   long from(long revision) {
-    try {
-      store.range(Range.of(key).countOnly().at(revision));
+    if (isReadable(revision)) {
       return revision;
-    } catch (RefusedException e) {
-      if (e.code() != ErrorCode.COMPACTED) {
-        throw e;
-      }
+    }
+    // A watch from the first revision of a gap would go on. No gap begins with revision 1.
+    long lost = revision == 1 ? 1 : revision + 1;
+    if (lost > revision && isReadable(lost)) {
+      return lost;
     }
     // Only the end of a watch names that revision.
-    try (Watch watch = store.watch(WatchOptions.of(Keys.one(key)).from(revision))) {
+    try (Watch watch = store.watch(WatchOptions.of(Keys.one(key)).from(lost))) {
       var _ = watch.poll(ANSWER_MAX);
       return switch (watch.outcome().orElseThrow(() -> MetastoreException.of(ErrorCode.TIMEOUT))) {
         case WatchOutcome.Compacted compacted -> compacted.revision();
         case WatchOutcome.Closed _ -> throw MetastoreException.of(ErrorCode.STOPPED);
         case WatchOutcome.Failed failed -> throw failed.cause();
       };
+    }
+  }
+
+  private boolean isReadable(long revision) {
+    try {
+      store.range(Range.of(key).countOnly().at(revision));
+      return true;
+    } catch (RefusedException e) {
+      if (e.code() != ErrorCode.COMPACTED) {
+        throw e;
+      }
+      return false;
     }
   }
 

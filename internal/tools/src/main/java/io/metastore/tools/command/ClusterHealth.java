@@ -1,6 +1,7 @@
 package io.metastore.tools.command;
 
 import io.metastore.api.ClusterMember;
+import io.metastore.core.message.ResponseHeader;
 import io.metastore.protocol.Diagnosis;
 import io.metastore.tools.health.ClusterFindings;
 import io.metastore.tools.health.ClusterFindings.Level;
@@ -53,11 +54,12 @@ final class ClusterHealth {
     return findings.level();
   }
 
-  /** Returns the newest revision; 0 if no member has answered. */
-  long revision() {
+  /** Returns the header with the newest revision; an empty one if no member has answered. */
+  ResponseHeader newest() {
     return cluster.members().stream()
-        .mapToLong(member -> member.status().getHeader().getRevision())
-        .reduce(0, Math::max);
+        .map(member -> member.status().getHeader())
+        .max(Comparator.comparingLong(ResponseHeader::getRevision))
+        .orElse(ResponseHeader.getDefaultInstance());
   }
 
   private Stream<Finding> problems() {
@@ -73,7 +75,7 @@ final class ClusterHealth {
   OutputRow row() {
     return new OutputRow()
         .with("health", level().name().toLowerCase(Locale.ROOT))
-        .with("revision", revision())
+        .with("revision", newest().getRevision())
         .with("problems", problems().map(each -> each.diagnosis().text()).toList())
         .with("notes", notes().toList())
         .with("members", memberRows(true).toList());
@@ -84,7 +86,8 @@ final class ClusterHealth {
     List<MemberState> members = cluster.members();
     boolean hasReplicas = members.stream().anyMatch(MemberState::isReplica);
     String summary =
-        ": %s%s, revision %d".formatted(up(false), hasReplicas ? ", " + up(true) : "", revision());
+        ": %s%s, revision %d"
+            .formatted(up(false), hasReplicas ? ", " + up(true) : "", newest().getRevision());
     TextStyle style = level() == Level.HEALTHY ? TextStyle.GREEN : style(level() == Level.CRITICAL);
     out.line(style, level() + (members.isEmpty() ? "" : summary));
     problems().forEach(each -> out.line(style(each.isCritical()), "- " + each.diagnosis().text()));

@@ -8,6 +8,7 @@ import io.metastore.api.Range;
 import io.metastore.api.Watch;
 import io.metastore.api.WatchEvent;
 import io.metastore.api.WatchOptions;
+import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.task.TaskScope;
 import io.metastore.tools.context.DurationText;
 import io.metastore.tools.terminal.CommandFailure;
@@ -116,6 +117,7 @@ final class TopCommand extends ClientCommand {
   private int show(Metastore store) throws IOException, InterruptedException {
     long intervalNanos = checkedIntervalNanos();
     Keys keys = Keys.prefix(syntax.prefix(prefix));
+    long clusterId = health().newest().getClusterId();
     long revision = store.range(Range.of(keys).keysOnly().limit(1).serializable()).revision();
     long start = System.nanoTime();
     try (Watch watch = store.watch(WatchOptions.of(keys).from(revision + 1))) {
@@ -123,8 +125,12 @@ final class TopCommand extends ClientCommand {
         Map<Bytes, Activity> folders = collect(watch, System.nanoTime() + intervalNanos);
         long end = System.nanoTime();
         ClusterHealth health = health();
-        long newest = Math.max(revision, health.revision());
-        print(health, newest - revision, folders, (end - start) / 1e9);
+        ResponseHeader now = health.newest();
+        long newest = Math.max(revision, now.getRevision());
+        // The revision of a new cluster has jumped, so the difference is no number of writes.
+        boolean replaced = now.getClusterId() != 0 && now.getClusterId() != clusterId;
+        print(health, replaced ? null : newest - revision, folders, (end - start) / 1e9);
+        clusterId = replaced ? now.getClusterId() : clusterId;
         revision = newest;
         start = end;
       }
@@ -171,7 +177,10 @@ final class TopCommand extends ClientCommand {
   }
 
   private void print(
-      ClusterHealth health, long revisions, Map<Bytes, Activity> folders, double seconds) {
+      ClusterHealth health,
+      @Nullable Long revisions,
+      Map<Bytes, Activity> folders,
+      double seconds) {
     List<OutputRow> busiest =
         folders.entrySet().stream()
             .sorted(
@@ -204,8 +213,10 @@ final class TopCommand extends ClientCommand {
           .line(
               String.format(
                   Locale.ROOT,
-                  "%.1f revisions/s. Changes in the last %.1f s:%s",
-                  revisions / seconds,
+                  "%sChanges in the last %.1f s:%s",
+                  revisions == null
+                      ? ""
+                      : String.format(Locale.ROOT, "%.1f revisions/s. ", revisions / seconds),
                   seconds,
                   busiest.isEmpty() ? " none" : ""));
       out().table(busiest.stream());

@@ -106,10 +106,11 @@ final class HistoryCopy {
     return true;
   }
 
-  /** Returns true if the source's compaction mark is at or after a revision. */
+  /** Returns true if the source's mark is at or after a revision, or if it has a gap there. */
   private boolean isCompactedAt(long revision) throws IOException, InterruptedException {
     try {
-      return !source.isReadable(revision - 1);
+      return !source.isReadable(revision - 1)
+          || (revision < source.revision() && !source.isReadable(revision));
     } catch (ClusterException e) {
       if (e.code() == ErrorCode.CORRUPT) {
         return false; // a fenced MetaStore, whose watch has all events at the mark

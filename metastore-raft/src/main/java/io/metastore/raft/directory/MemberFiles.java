@@ -3,6 +3,7 @@ package io.metastore.raft.directory;
 import io.metastore.api.file.ClosedFolders;
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.file.LockFile;
+import io.metastore.api.file.ShellWords;
 import io.metastore.backup.etcd.AdoptionMark;
 import io.metastore.backup.etcd.DatabasePlaceholder;
 import io.metastore.backup.etcd.EtcdDirectory;
@@ -165,7 +166,7 @@ public final class MemberFiles {
           directory,
           "holds the data of etcd: convert the data into a new directory, and start with"
               + " that directory: metastore snapshot restore "
-              + directory
+              + ShellWords.quoted(directory.toString())
               + " --data-dir=<new directory>");
     }
     if (DatabasePlaceholder.isWithData(directory.resolve(MemberFolder.NAME))) {

@@ -31,6 +31,9 @@ final class MemberChecks {
   /** Part of the leader's log that a learner needs before its promotion. */
   private static final double READY = 0.9;
 
+  /** Size of all members with their names and URLs. Each list of the members carries them. */
+  private static final int TABLE_BYTES_MAX = 256 << 10;
+
   /**
    * Check of the members' health for one change.
    *
@@ -147,6 +150,7 @@ final class MemberChecks {
     boolean strict = options.strictReconfiguration();
     switch (change.getChangeCase()) {
       case ADD -> {
+        requireRoom(members, change.getAdd());
         if (!log.hasPeerPort()) {
           // A second member could not connect to this one.
           throw MetastoreException.of(ErrorCode.MEMBER_NOT_ENOUGH_STARTED);
@@ -180,11 +184,23 @@ final class MemberChecks {
           requireMajority(members, learner.getID(), 1);
         }
       }
-      case BOOTSTRAP, UPDATE, PUBLISH -> {}
+      case UPDATE -> requireRoom(members, change.getUpdate());
+      case BOOTSTRAP, PUBLISH -> {}
       // The last member of a cluster writes SOLE into its log itself; see UpgradeFacade for
       // VERSION.
       case SOLE, VERSION, PEER_KEY, KEY_HOLDER, SEAL, CHANGE_NOT_SET ->
           throw MetastoreException.of(ErrorCode.NOT_CAPABLE);
+    }
+  }
+
+  private static void requireRoom(List<Member> members, Member changed) {
+    long others =
+        members.stream()
+            .filter(member -> member.getID() != changed.getID())
+            .mapToLong(Member::getSerializedSize)
+            .sum();
+    if (others + changed.getSerializedSize() > TABLE_BYTES_MAX) {
+      throw MetastoreException.of(ErrorCode.REQUEST_TOO_LARGE);
     }
   }
 

@@ -39,6 +39,14 @@ class MemberChecksTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"1000,accepted", "300000,REQUEST_TOO_LARGE"})
+  void theUrlsOfAllMembersHaveALimit(int length, String outcome) {
+    Member member = Member.newBuilder().addPeerURLs("http://" + "h".repeat(length)).build();
+    assertEquals(outcome, check("hhh", true, MemberCommand.newBuilder().setAdd(member)));
+    assertEquals(outcome, check("hhh", true, MemberCommand.newBuilder().setUpdate(member)));
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "hh,2,accepted", "hhh,2,accepted", "hh-,3,accepted", "hh-,2,UNHEALTHY", "hh-,1,UNHEALTHY",
     "hhb,2,UNHEALTHY", "hhb,3,accepted", "hhh-,2,accepted", "hhh--,2,UNHEALTHY", "hhh--,5,accepted"

@@ -42,6 +42,7 @@ final class StreamRequests {
   /** Names the caller whose permissions limit the watchers. */
   void restrictTo(Identity caller) {
     permissions.restrictTo(caller);
+    watches.countFor(caller.user());
   }
 
   /** Returns the next response that the caller may receive, which stays in the outbox, or null. */
@@ -140,7 +141,7 @@ final class StreamRequests {
     if (request.getWatchId() != 0 && watches.find(request.getWatchId()) != null) {
       return DUPLICATE_ID;
     }
-    return hub.memory().hasRoomFor(request) ? "" : ErrorCode.REQUEST_TOO_MANY_REQUESTS.text();
+    return watches.hasRoomFor(request) ? "" : ErrorCode.REQUEST_TOO_MANY_REQUESTS.text();
   }
 
   /** Adds one notice for all watchers if each has received everything up to a position. */

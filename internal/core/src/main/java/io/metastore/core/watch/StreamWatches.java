@@ -1,5 +1,7 @@
 package io.metastore.core.watch;
 
+import io.metastore.core.fair.Flow;
+import io.metastore.core.message.WatchCreateRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -14,6 +16,8 @@ final class StreamWatches {
   private final WatchTable table = new WatchTable();
   private final WatchMemory memory;
   private @Nullable List<Watcher> parked;
+  // The user for whom the watchers count; null for none.
+  private @Nullable Flow owner;
   private long nextId;
   // True if the hub's timer knows the stream.
   private boolean progressScheduled;
@@ -41,14 +45,25 @@ final class StreamWatches {
     return nextId++;
   }
 
+  /** Names the user of the stream. It stays the same while the stream has watchers. */
+  void countFor(String user) {
+    if (table.size() == 0) {
+      owner = user.isEmpty() ? null : new Flow(user, user);
+    }
+  }
+
+  boolean hasRoomFor(WatchCreateRequest request) {
+    return memory.hasRoomFor(request, owner);
+  }
+
   void add(Watcher watch) {
     table.add(watch);
-    memory.add(watch);
+    memory.add(watch, owner);
   }
 
   void remove(Watcher watch) {
     table.remove(watch.id());
-    memory.remove(watch);
+    memory.remove(watch, owner);
   }
 
   /** Returns the watchers that the client has not cancelled. */
@@ -139,7 +154,7 @@ final class StreamWatches {
     List<Watcher> gone = new ArrayList<>(table.size());
     table.forEach(
         watch -> {
-          memory.remove(watch);
+          memory.remove(watch, owner);
           if (watch.state != Watcher.State.CANCELED) {
             watch.state = Watcher.State.CANCELED;
             gone.add(watch);

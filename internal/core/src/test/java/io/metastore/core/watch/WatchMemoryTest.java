@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.core.auth.Identity;
 import io.metastore.core.message.WatchResponse;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,32 @@ final class WatchMemoryTest {
       first.stream().close();
       second.create(key("e"));
     }
+  }
+
+  @Test
+  void oneUserLeavesRoomToTheOthers() {
+    // Room for ten watches of short keys.
+    WatchMemory memory = WatchedStore.memory(2100);
+    try (WatchedStore store =
+        new WatchedStore(directory, WatchedStore.options(), memory, WatchLimits.DEFAULT)) {
+      Client first = client(store, "greedy");
+      Client second = client(store, "greedy");
+      for (int i = 0; i < 8; i++) {
+        first.create(key("a"));
+      }
+      assertRefused(second, "a");
+      client(store, "other").create(key("a"));
+      first.stream().close();
+      for (int i = 0; i < 7; i++) {
+        second.create(key("a"));
+      }
+    }
+  }
+
+  private static Client client(WatchedStore store, String user) {
+    Client client = store.client();
+    client.stream().restrictTo(Identity.of(user));
+    return client;
   }
 
   private static void assertRefused(Client client, String key) {

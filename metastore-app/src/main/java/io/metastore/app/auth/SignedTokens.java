@@ -153,7 +153,8 @@ public final class SignedTokens implements Tokens {
     NumericDate end = claims.getExpirationTime();
     return new Claims(
         idOf(token),
-        new Identity(user, revision.longValue(), true),
+        // The tokens of a user share its name, which may be long.
+        new Identity(user.intern(), revision.longValue(), true),
         claims.getClaimValue(CREDENTIAL, String.class),
         start == null ? Instant.MIN : Instant.ofEpochSecond(start.getValue()),
         end == null ? Instant.MAX : Instant.ofEpochSecond(end.getValue()));

@@ -155,11 +155,15 @@ final class MigrationTest {
   @Test
   void aSourceWhoseRevisionHasJumpedIsCopiedAnew() throws Exception {
     put(old, "a");
-    assertTrue(isEqual(), steps::toString);
-    source.close();
-    source =
-        OurNode.startReady(temp.resolve("source"), "memory", Map.of("force-new-cluster", "true"));
-    assertTrue(assertTimeoutPreemptively(Duration.ofMinutes(2), this::isEqual), steps::toString);
+    var forced =
+        Map.of("force-new-cluster", "true", "listen-client-urls", "http://" + source.endpoint());
+    try (Migration migration = migration()) {
+      assertTrue(migration.verify(), steps::toString);
+      source.close();
+      source = OurNode.startReady(temp.resolve("source"), "memory", forced);
+      assertTrue(
+          assertTimeoutPreemptively(Duration.ofMinutes(2), migration::verify), steps::toString);
+    }
   }
 
   @Test

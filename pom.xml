@@ -237,6 +237,12 @@
         <version>${ratis.version}</version>
       </dependency>
       <dependency>
+        <!-- Later than the version that Ratis asks for, because its Netty has security fixes. -->
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-thirdparty-misc</artifactId>
+        <version>1.1.2</version>
+      </dependency>
+      <dependency>
         <groupId>org.ow2.asm</groupId>
         <artifactId>asm</artifactId>
         <version>9.11.1</version>

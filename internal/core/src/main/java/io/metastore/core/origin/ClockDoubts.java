@@ -4,7 +4,6 @@ import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.message.ClockRecord;
 import io.metastore.core.message.DoubtfulSpan;
-import io.metastore.core.message.OriginRecord;
 import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.StoredMessages;
@@ -107,24 +106,10 @@ public final class ClockDoubts {
     return lastSure;
   }
 
-  /**
-   * Returns true if the revision of a time is in doubt.
-   *
-   * @param next the first revision whose recorded time is later
-   */
-  static boolean covers(ClockRecord record, OriginReader origins, long timeMicros, long next) {
-    if (record.hasOpenMicros() && timeMicros > record.getOpenMicros()) {
-      return true;
-    }
-    if (record.getSpansList().stream()
-        .anyMatch(s -> s.getAfterMicros() < timeMicros && timeMicros < s.getBeforeMicros())) {
-      return true;
-    }
-    // Releases before 0.10.0 kept no record. There, a clock that was ahead has left a pause and
-    // then a repeated time. So have writes that arrived together after a pause.
-    long nextMicros = origins.timeMicros(next);
-    return (record.getFirstRevision() == 0 || next < record.getFirstRevision())
-        && nextMicros > timeMicros + STEP_MICROS
-        && origins.find(next + 1).map(OriginRecord::getTimeMicros).orElse(0L) == nextMicros;
+  /** Returns true if the revision of a time is in doubt. */
+  static boolean covers(ClockRecord record, long timeMicros) {
+    return (record.hasOpenMicros() && timeMicros > record.getOpenMicros())
+        || record.getSpansList().stream()
+            .anyMatch(s -> s.getAfterMicros() < timeMicros && timeMicros < s.getBeforeMicros());
   }
 }

@@ -84,7 +84,7 @@ public final class OriginQueries {
           .setClockAhead(
               RevisionTimes.isClockAhead(time, nextMicros, present)
                   || RevisionTimes.isClockAhead(time, nextMicros, clusterPresent)
-                  || ClockDoubts.covers(ClockDoubts.stored(state.view()), reader, time, next));
+                  || ClockDoubts.covers(ClockDoubts.stored(state.view()), time));
     } else if (next <= state.revisionToRead()) {
       response.setOldestRevision(next).setOldestMicros(reader.timeMicros(next));
     }

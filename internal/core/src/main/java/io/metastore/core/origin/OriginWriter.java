@@ -110,9 +110,6 @@ public final class OriginWriter {
       // Of all revokes, only the leader's are bound to a term.
       long lease = proposal.getOnlyInTerm() == 0 ? 0 : proposal.getLeaseRevoke().getID();
       add(writer.view(), writer.revision(), time, RecordedUser.of(proposal.getUser()), lease);
-      if (clock.getFirstRevision() == 0) {
-        store(writer.view(), clock.toBuilder().setFirstRevision(last).build());
-      }
     }
   }
 
@@ -143,7 +140,7 @@ public final class OriginWriter {
   /** Ends a restore. The record of the clock goes with the origins. */
   public void finishRestore(OverlayView view, ClockRecord record) {
     flush(view);
-    if (last != 0) {
+    if (last != 0 && record.getSerializedSize() > 0) {
       store(view, record);
     }
   }

@@ -1,6 +1,7 @@
 package io.metastore.core.origin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -399,11 +400,12 @@ final class OriginsTest {
   }
 
   @Test
-  void inDataOfAnEarlierReleaseARepeatedTimeAfterAPauseIsInDoubt() throws IOException {
-    BackupFile backup = storeWithClock("0 10 50 21 30 60").backup(all -> all);
+  void aHealthyClockLeavesNoRecordAndNoDoubtAsInEarlierReleases() throws IOException {
+    BackupFile backup = storeWithClock("0 10 50 50 50 60").backup(all -> all);
     Store store = new Store(backup.header().toBuilder().clearClock(), backup);
-    store.apply(START + 90_000_000, put(""), put(""));
-    assertEquals("2 - - - - 6 7 7 7 9", answers(store));
+    assertEquals("2 3 3 3 3 6 7 7 7 7", answers(store));
+    // Earlier releases would add the field to the hash from which a restore makes the cluster id.
+    assertFalse(backup.header().hasClock());
   }
 
   @ParameterizedTest

@@ -16,6 +16,7 @@ import io.metastore.core.message.AuthSwitch;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
+import io.metastore.core.message.ClockRecord;
 import io.metastore.core.message.Descent;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.Seal;
@@ -72,8 +73,9 @@ public final class StoreSource implements BackupSource {
             .addAllAlarms(Alarms.list(view.view(), AlarmType.NONE))
             .addAllMembers(MemberTable.list(view.view()))
             .addAllRemovedMembers(MemberTable.removed(view.view()));
-    if (fields.getRevisionMicros() != 0) {
-      fields.setClock(ClockDoubts.stored(view.view()));
+    ClockRecord clock = ClockDoubts.stored(view.view());
+    if (fields.getRevisionMicros() != 0 && clock.getSerializedSize() > 0) {
+      fields.setClock(clock);
     }
     if (QuotaRows.exist(view.view())) {
       fields.setQuotas(QuotaRows.records(view.view()));

@@ -27,7 +27,6 @@ import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.apply.ApplyLoop;
-import io.metastore.raft.apply.LogRetention;
 import io.metastore.raft.apply.ReplaceableEngine;
 import io.metastore.raft.autopilot.Autopilot;
 import io.metastore.raft.directory.DataDirectory;
@@ -166,10 +165,8 @@ final class RaftNode implements Node, TestHooks {
           clients.start(scope);
           var entries = new RatisLogReader(replication.ratis());
           var repair = new StoreRepair(replacement, views, applyLoop, entries, memory);
-          LogRetention retention =
-              replication.retention(upkeep.flusher(), engine, repair::neededAfter);
-          upkeep.start(
-              scope, applyLoop, retention, clients.store(), replication.log(), isInstance());
+          var demand = replication.logDemand(upkeep.flusher(), engine, repair::neededAfter);
+          upkeep.start(scope, applyLoop, demand, clients.store(), isInstance());
           guards.start(scope, engine, upkeep, replacement, repair, lifecycle::fail);
           replication.membership().startProbing(scope, probe, replication.peerKey()::isDue);
           backups.start(this, options, directory.identity().clusterId());

@@ -19,7 +19,6 @@ import io.metastore.core.task.TaskScope;
 import io.metastore.raft.address.PeerUrlUpdate;
 import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.apply.Flusher;
-import io.metastore.raft.apply.LogRetention;
 import io.metastore.raft.archive.Archiver;
 import io.metastore.raft.archive.EarlierBackups;
 import io.metastore.raft.autopilot.PilotedMember;
@@ -241,9 +240,9 @@ final class Replication {
     new PeerWatch(options, ratis, log, cluster, peers, views).start(scope, self, clock, timer);
   }
 
-  /** Returns the rule for the part of the log that the store no longer needs. */
-  LogRetention retention(Flusher flusher, StorageEngine engine, LongSupplier neededByRepair) {
-    return new LogDemand(log, flusher, engine, archiver, disks, neededByRepair).retention();
+  /** Returns who needs the part of the log that the store no longer needs. */
+  LogDemand logDemand(Flusher flusher, StorageEngine engine, LongSupplier neededByRepair) {
+    return new LogDemand(ratis, log, flusher, engine, archiver, disks, neededByRepair);
   }
 
   /** Sends a request for a snapshot or its pieces. */

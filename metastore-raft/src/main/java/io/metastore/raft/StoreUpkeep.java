@@ -10,6 +10,7 @@ import io.metastore.core.apply.StateMachine;
 import io.metastore.core.backup.send.SnapshotSender;
 import io.metastore.core.backup.store.StoreCheckpoints;
 import io.metastore.core.compact.Compactor;
+import io.metastore.core.consensus.Consensus;
 import io.metastore.core.count.CountIndex;
 import io.metastore.core.count.CountIndexer;
 import io.metastore.core.count.CountLimits;
@@ -33,6 +34,7 @@ import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.lifecycle.CloseSequence;
 import io.metastore.raft.maintenance.Erasure;
 import io.metastore.raft.maintenance.HistoryLimit;
+import io.metastore.raft.maintenance.LogDemand;
 import io.metastore.raft.maintenance.StoreMaintenance;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.NodeOptions;
@@ -77,6 +79,7 @@ final class StoreUpkeep {
   private final MemoryGuard memoryGuard;
   private final QuotaRecounter quotaRecounter;
   private final LargeReplies replies;
+  private final Consensus.Log proposals;
   private final CompletableFuture<Erasure> erasure = new CompletableFuture<>();
   // Set during the start.
   private volatile CopyProgress copy = new CopyProgress();
@@ -98,6 +101,7 @@ final class StoreUpkeep {
     this.engine = engine;
     this.views = views;
     this.replies = replies;
+    this.proposals = replication.consensus().log();
     flusher = new Flusher(engine, views);
     compactor =
         new Compactor(
@@ -209,14 +213,15 @@ final class StoreUpkeep {
   void start(
       TaskScope scope,
       ApplyLoop applyLoop,
-      LogRetention retention,
+      LogDemand demand,
       MetadataStore store,
-      RatisRaftLog log,
       boolean instance) {
+    RatisRaftLog log = demand.log();
+    LogRetention retention = demand.retention();
     peerSnapshots.start(scope);
     boolean onHeap = options.engine().provider().keepsDataOnHeap();
     var files = new Erasure.Store(engine, onHeap, views, folders, this::wantViews);
-    erasure.complete(new Erasure(files, scope));
+    erasure.complete(new Erasure(files, demand, proposals, scope));
     // A platform thread: it scans the engine.
     scope.forkPlatformRetrying("memory-guard", scope.outlastingDamage(memoryGuard::run));
     // A platform thread, for the same reason.

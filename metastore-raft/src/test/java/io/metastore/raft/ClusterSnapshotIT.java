@@ -192,7 +192,9 @@ class ClusterSnapshotIT {
             return new StorageSizes(storeBytes, storeBytes);
           }
         };
-    return node.replication.retention(node.upkeep.flusher(), sized, () -> Long.MAX_VALUE);
+    return node.replication
+        .logDemand(node.upkeep.flusher(), sized, () -> Long.MAX_VALUE)
+        .retention();
   }
 
   private static void hold(AtomicInteger arrivals, CountDownLatch release) {

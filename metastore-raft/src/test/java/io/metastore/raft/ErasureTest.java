@@ -3,6 +3,7 @@ package io.metastore.raft;
 import static io.metastore.raft.Nodes.TIMEOUT;
 import static io.metastore.raft.Nodes.get;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,8 +17,10 @@ import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.reply.ReplyReader;
 import io.metastore.raft.directory.StoreFolders;
+import io.metastore.raft.ratis.LogSegments;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -46,6 +49,42 @@ final class ErasureTest {
     RangeRequest.Builder range = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a"));
     range.setRangeEnd(ByteString.copyFromUtf8("b"));
     return get(node.store().openRange(range.build(), TIMEOUT, reader));
+  }
+
+  @EveryEngine
+  @Tag("long")
+  void noFileHasAnErasedValueAndTheMemberStartsAgain(String engine) throws Exception {
+    try (Erasures erasures = new Erasures(directory);
+        Node node = Nodes.startReady(Nodes.options(directory, engine))) {
+      for (int round = 1; round <= 2; round++) {
+        var _ = Nodes.put(node, "password", Erasures.SECRET);
+        Nodes.flushAndPurge(node);
+        Nodes.delete(node, "password");
+        Erasures.compactAll(node);
+        assertNotEquals(List.of(), Erasures.filesWith(Erasures.SECRET, directory.resolve("log")));
+
+        get(Erasures.defragment(node));
+        erasures.awaitClaims(round);
+        assertEquals(List.of(), Erasures.filesWith(Erasures.SECRET, directory));
+      }
+    }
+    try (Node node = Nodes.startReady(Nodes.options(directory, engine))) {
+      var _ = Nodes.put(node, "next", "");
+      assertEquals(List.of("last", "next"), Nodes.keys(node));
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aMemberStartsWithALogWhoseLastSegmentIsClosed() throws Exception {
+    try (Node node = Nodes.startReady(Nodes.options(directory, "memory"))) {
+      var _ = Nodes.put(node, "first", "");
+      var _ = new LogSegments(((RaftNode) node).replication.ratis()).closeLast();
+    }
+    try (Node node = Nodes.startReady(Nodes.options(directory, "memory"))) {
+      var _ = Nodes.put(node, "next", "");
+      assertEquals(List.of("first", "next"), Nodes.keys(node));
+    }
   }
 
   @Test

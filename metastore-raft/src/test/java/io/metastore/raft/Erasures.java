@@ -4,12 +4,23 @@ import static io.metastore.raft.Nodes.TIMEOUT;
 
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.protocol.logging.EventLog;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** What a member says of its erasures. The same thread must start the member before the close. */
 final class Erasures implements AutoCloseable {
+  /** No part of it repeats, so compression leaves it as it is. */
+  static final String SECRET = "Zq7xK2vP9mW4tY6bN1cR8dF3gH5jL0s";
+
   private final EventLog events;
   private final @Nullable EventLog former;
 
@@ -22,6 +33,23 @@ final class Erasures implements AutoCloseable {
     long revision = Nodes.put(node, "last", "");
     var request = CompactionRequest.newBuilder().setRevision(revision).build();
     var _ = Nodes.get(node.store().compact(request, TIMEOUT));
+  }
+
+  /** Returns the files below a folder that have a text. A file may vanish meanwhile. */
+  static List<File> filesWith(String text, Path folder) throws IOException {
+    List<File> found = new ArrayList<>();
+    for (File entry : Objects.requireNonNullElse(folder.toFile().listFiles(), new File[0])) {
+      try {
+        if (entry.isDirectory()) {
+          found.addAll(filesWith(text, entry.toPath()));
+        } else if (Files.readString(entry.toPath(), StandardCharsets.ISO_8859_1).contains(text)) {
+          found.add(entry);
+        }
+      } catch (NoSuchFileException _) {
+        // The engine has merged it.
+      }
+    }
+    return found;
   }
 
   static CompletableFuture<Void> defragment(Node node) {

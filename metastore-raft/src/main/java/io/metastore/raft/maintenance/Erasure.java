@@ -6,11 +6,16 @@ import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.backup.send.SnapshotSender;
+import io.metastore.core.consensus.Consensus;
+import io.metastore.core.message.AlarmRequest;
+import io.metastore.core.message.Proposal;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.apply.ReplaceableEngine;
+import io.metastore.raft.archive.Archiver;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.options.StartException;
+import io.metastore.raft.ratis.LogSegments;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,6 +50,12 @@ public final class Erasure {
   /** Longest wait before the answer, once the space is free. etcdctl waits only 5 s in all. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
+  /** Command that changes nothing, and that a full, sealed or mirroring cluster takes too. */
+  private static final Proposal NO_CHANGE =
+      Proposal.newBuilder()
+          .setAlarm(AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.GET))
+          .build();
+
   private static final long PAUSE_NANOS_MIN = Duration.ofMillis(5).toNanos();
   private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
@@ -62,6 +73,8 @@ public final class Erasure {
       Runnable wantViews) {}
 
   private final Store store;
+  private final LogDemand demand;
+  private final Consensus.Log proposals;
   private final TaskScope scope;
   private final ReentrantLock running = new ReentrantLock();
   // The answer of the erasure that has not begun yet, if there is one.
@@ -70,7 +83,9 @@ public final class Erasure {
   private CompletableFuture<Void> answer = new CompletableFuture<>();
 
   /** Creates the erasure of a running member. */
-  public Erasure(Store store, TaskScope scope) {
+  public Erasure(Store store, LogDemand demand, Consensus.Log proposals, TaskScope scope) {
+    this.demand = demand;
+    this.proposals = proposals;
     this.store = store;
     this.scope = scope;
   }
@@ -130,17 +145,48 @@ public final class Erasure {
     // Cursors and checkpoints keep the files that the engine has replaced.
     Set<StorageView> later = store.engine().openViews();
     store.wantViews().run();
+    boolean purged = purgeLog();
     await("a list or a backup is running", () -> haveEnded(later));
     for (Path copy : store.folders().copies()) {
       await("it may be in " + copy, () -> !copy.toFile().exists());
     }
     if (!erased) {
       report("the storage engine has not confirmed it");
-    } else if (!folder.equals(store.folders().current())) {
-      report("a snapshot has replaced the store; defragment again");
+    } else if (!purged || !folder.equals(store.folders().current())) {
+      report("the leader has replaced the store or a part of the log; defragment again");
     } else {
-      LogLine.info(LOG).asEvent().log("removed data is erased from the store");
+      LogLine.info(LOG).asEvent().log("removed data is erased from the store and the log");
     }
+  }
+
+  /** Removes all present entries from the log. Returns false if an applied one remains. */
+  private boolean purgeLog() throws InterruptedException, ExecutionException, IOException {
+    LogSegments segments = new LogSegments(demand.ratis());
+    long applied = store.views().state().appliedIndex();
+    long last = segments.closeLast();
+    // A log without entries would count as lost.
+    await("the cluster takes no writes", () -> hasAppliedBeyond(last) || writeBeyond(last));
+    Archiver archiver = demand.archiver();
+    if (archiver != null) {
+      // Also on a follower, which may have to continue the archive.
+      archiver.hurry();
+      await("the archive lacks a part of the log", () -> archiver.archivedIndex() > last);
+    }
+    await(
+        "a member that catches up needs the log",
+        () -> demand.areMembersBeyond(last) && !store.views().isDistrusted());
+    demand.flusher().flush();
+    demand.log().purge(Math.min(last, demand.flusher().flushed().appliedIndex()));
+    return segments.awaitPurge() > applied;
+  }
+
+  private boolean hasAppliedBeyond(long index) {
+    return store.views().state().appliedIndex() > index;
+  }
+
+  private boolean writeBeyond(long index) {
+    // The caller repeats it after a failure.
+    return proposals.propose(NO_CHANGE, PATIENCE).handle((_, _) -> hasAppliedBeyond(index)).join();
   }
 
   /** Waits until the readers of some views have finished, or were ended because they are stuck. */

@@ -5,18 +5,25 @@ import io.metastore.raft.apply.Flusher;
 import io.metastore.raft.apply.LogRetention;
 import io.metastore.raft.archive.Archiver;
 import io.metastore.raft.disk.MemberDisks;
+import io.metastore.raft.log.Followers;
 import io.metastore.raft.ratis.RatisRaftLog;
+import io.metastore.raft.ratis.RatisServer;
+import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Demand of other members, of a repair and of the archive for this member's log. */
 public record LogDemand(
+    RatisServer ratis,
     RatisRaftLog log,
     Flusher flusher,
     StorageEngine engine,
     @Nullable Archiver archiver,
     MemberDisks disks,
     LongSupplier repair) {
+  /** Silence after which an erasure leaves a member to catch up by a snapshot. */
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(5);
+
   /** Returns the rule for the part of the log that the store no longer needs. */
   public LogRetention retention() {
     return new LogRetention(
@@ -25,6 +32,15 @@ public record LogDemand(
         this::neededElsewhere,
         new LogRetention.Answering(this::neededByAnswering, this::answeringBytesMax),
         this::isSpaceScarce);
+  }
+
+  /** Returns true if each member or replica that answers, and a repair, are beyond an index. */
+  boolean areMembersBeyond(long index) {
+    Followers followers = ratis.followers();
+    return repair.getAsLong() > index
+        && followers.silentMillis().keySet().stream()
+            .filter(member -> followers.isActive(member, SILENCE_MAX))
+            .allMatch(member -> followers.matchIndex().getOrDefault(member, -1L) > index);
   }
 
   /**

@@ -62,7 +62,7 @@ final class AuthorityLimits {
   /**
    * Returns why a chain is refused, as the end of a sentence about its first certificate.
    *
-   * @param commonHost a common name that is used as a host's name; null for none
+   * @param commonHost a host for which a common name stands; null for none
    * @param unknown the answer if no path leads to one of the trusted authorities; null to accept
    *     the chain
    */

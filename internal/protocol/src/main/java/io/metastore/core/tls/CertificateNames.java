@@ -88,14 +88,16 @@ public final class CertificateNames {
   }
 
   /**
-   * Returns the common name of a server, if the JDK may have taken it for the host's name.
+   * Returns the host for which a server's certificate stands without an alternative name. That is
+   * the called one, because the JDK finds a host in many spellings of a common name.
    *
    * @param host the host that was called; null if it is unknown
    */
   static Optional<String> commonHost(X509Certificate server, @Nullable String host) {
-    boolean named =
-        hostNames(server).findAny().isPresent() || (host != null && matches(server, host));
-    return named ? Optional.empty() : commonName(server);
+    if (host == null) {
+      return hostNames(server).findAny().isPresent() ? Optional.empty() : commonName(server);
+    }
+    return isAddress(host) || matches(server, host) ? Optional.empty() : Optional.of(host);
   }
 
   private static Stream<String> hostNames(X509Certificate certificate) {

@@ -41,7 +41,7 @@ final class NameConstraints {
   /**
    * Returns the first name in some certificates that their authority forbids.
    *
-   * @param commonHost a common name that is used as a host's name; null for none
+   * @param commonHost a host for which a common name stands; null for none
    */
   static Optional<String> forbidden(
       X509Certificate authority, List<X509Certificate> below, @Nullable String commonHost)

@@ -8,8 +8,10 @@ import io.metastore.core.tls.TrustOptions.Verified;
 import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.KeyPair;
+import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -19,12 +21,20 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult.HandshakeStatus;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManager;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Certificates at the limits of their authorities, with the verdicts of Go's crypto/x509. */
 final class AuthorityLimitsTest {
@@ -222,5 +232,72 @@ final class AuthorityLimitsTest {
     assertThrows(
         CertificateException.class,
         client(trusting(RULES, root), issue(forged, "backup-job", NO_AUTHORITY), forged));
+  }
+
+  /** The JDK's check of the host finds db.shop.example in each of these common names. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "db.shop.example",
+        "d\u00adb.shop.example",
+        "db\u3002shop.example",
+        "db.shop.example+CN=app.elsewhere.example",
+        // As a UniversalString.
+        "#1c3c00000064000000620000002e00000073000000680000006f000000700000002e0000006500000078000000610000006d000000700000006c00000065"
+      })
+  void noSpellingOfACommonNameStandsForAnExcludedHost(String name) throws Throwable {
+    CertifiedKey root = issue(null, "ca", AUTHORITY);
+    CertifiedKey other = issue(root, "team", AUTHORITY, excluding("web.shop.example"));
+    CertifiedKey team = issue(root, "team", AUTHORITY, excluding("db.shop.example"));
+    PeerCheck check = trusting(RULES, root);
+
+    handshake(check, "db.shop.example", issue(other, name, NO_AUTHORITY), other);
+    CertifiedKey beyond = issue(team, name, NO_AUTHORITY);
+    String refusal =
+        assertThrows(SSLException.class, () -> handshake(check, "db.shop.example", beyond, team))
+            .toString();
+    assertTrue(refusal.contains("may not issue for db.shop.example"), refusal);
+  }
+
+  private static byte[] excluding(String host) {
+    return nameConstraints(1, Der.value(Der.CONTEXT | 2, host.getBytes(US_ASCII)));
+  }
+
+  /** Makes a handshake in memory with a server that has some certificates. */
+  private static void handshake(PeerCheck check, String host, CertifiedKey... keys)
+      throws Exception {
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    store.setKeyEntry("own", keys[0].key(), new char[0], chain(keys));
+    KeyManagerFactory own = KeyManagerFactory.getInstance("SunX509");
+    own.init(store, new char[0]);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(own.getKeyManagers(), new TrustManager[] {check}, null);
+    SSLEngine server = context.createSSLEngine();
+    server.setUseClientMode(false);
+    SSLEngine client = context.createSSLEngine(host, 443);
+    client.setUseClientMode(true);
+    SSLParameters parameters = client.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    client.setSSLParameters(parameters);
+
+    ByteBuffer toServer = ByteBuffer.allocate(1 << 16);
+    ByteBuffer toClient = ByteBuffer.allocate(1 << 16);
+    client.beginHandshake();
+    while (client.getHandshakeStatus() != HandshakeStatus.NOT_HANDSHAKING) {
+      step(client, toClient, toServer);
+      step(server, toServer, toClient);
+    }
+  }
+
+  private static void step(SSLEngine engine, ByteBuffer in, ByteBuffer out) throws SSLException {
+    switch (engine.getHandshakeStatus()) {
+      case NEED_TASK -> engine.getDelegatedTask().run();
+      case NEED_WRAP -> engine.wrap(ByteBuffer.allocate(0), out);
+      default -> {
+        engine.unwrap(in.flip(), ByteBuffer.allocate(1 << 15));
+        in.compact();
+      }
+    }
   }
 }

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +36,25 @@ final class RestLeasesTest {
       assertEquals("400 abc", put(server, "?no_lease&lease=abc"));
       assertEquals("6", server.send("GET", "/kv/a").header("metastore-mod-revision"));
       assertEquals("204 ", put(server, "?no_lease"));
+    }
+  }
+
+  @Test
+  void theLargestValueIsWrittenButTakesNoKeyOffItsLease() throws Exception {
+    try (RestServer server = new RestServer(folder, Map.of("max-request-bytes", List.of("4096")))) {
+      int size = 4096;
+      while (server.send("PUT", "/kv/a?no_lease", new byte[size]).status() == 413) {
+        size--;
+      }
+      assertEquals(204, server.send("PUT", "/kv/a", new byte[size]).status());
+      assertEquals(204, server.send("PUT", "/kv/b", new byte[size]).status());
+      assertEquals(413, server.send("PUT", "/kv/a", new byte[size + 1]).status());
+
+      server.sendText("POST", "/leases", "ttl=3600&id=abc");
+      assertEquals("204 abc", put(server, "?lease=abc"));
+      assertEquals(413, server.send("PUT", "/kv/a", new byte[size]).status());
+      assertEquals(204, server.send("PUT", "/kv/a", new byte[size - 2]).status());
+      assertEquals("abc", server.send("GET", "/kv/a").header("metastore-lease"));
     }
   }
 

@@ -111,7 +111,7 @@ final class StalledVoterTest {
   @Test
   void aPreVoteAgainstALivingLeaderNeedsItsMarkAndAProbe() throws Exception {
     AppendEntriesRequestProto.Builder marked = entries(2, 1).mergeUnknownFields(StallMark.FIELD);
-    assertTrue(StallMark.isIn(heartbeat(marked)));
+    assertEquals(AppendResult.SUCCESS, heartbeat(marked).getResult());
     assertFalse(grantsPreVote(), "no probe has ended");
     try (TaskScope probes = TaskScope.open("probes")) {
       probes.fork("log", member.disks.log()::probeLoop);

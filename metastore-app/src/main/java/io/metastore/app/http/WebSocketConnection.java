@@ -139,7 +139,7 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
   private void pass() {
     Body message = early;
     ChannelHandlerContext ctx = context;
-    if (requested && message != null && ctx != null) {
+    if (requested && message != null && ctx != null && !exchange.hasEnded()) {
       requested = false;
       early = null;
       ctx.read();

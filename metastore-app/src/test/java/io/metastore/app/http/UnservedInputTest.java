@@ -9,6 +9,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,6 +63,7 @@ final class UnservedInputTest {
     final EmbeddedChannel channel = new EmbeddedChannel();
     final ByteBuf unread = Unpooled.buffer();
     boolean receives = true;
+    boolean closes = true;
     private boolean asked;
 
     Client(String first) {
@@ -79,6 +81,13 @@ final class UnservedInputTest {
     public void flush(ChannelHandlerContext ctx) {
       if (receives) {
         ctx.flush();
+      }
+    }
+
+    @Override
+    public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+      if (closes) {
+        var _ = ctx.close(promise);
       }
     }
 
@@ -189,6 +198,20 @@ final class UnservedInputTest {
     assertTrue(second.received().contains("Try Again Later"));
     first.channel.finishAndReleaseAll();
     assertTrue(new Client(UPGRADE).send(bytes).channel.isOpen());
+  }
+
+  /** TLS closes a connection only after its last record has left. */
+  @Test
+  void aListenerGetsNoMessageAfterItsEnd() {
+    Client late = new Client(UPGRADE);
+    exchanges.getFirst().requestMessage();
+    late.closes = false;
+    exchanges.getFirst().abort();
+    late.send(frame(FINAL | TEXT, SIZE));
+    assertEquals(List.of(), messages, "an ended listener would never close it");
+    late.closes = true;
+    late.channel.finishAndReleaseAll();
+    assertEquals("", new Client(PUT).received());
   }
 
   @Test

@@ -114,6 +114,7 @@ record ReadPath(
     Supplier<TxnResponse> read = () -> read(request, ranges, /* prefetched= */ true);
     boolean small =
         views.diskReaders().areNeeded()
+            && Txns.allOperations(request).stream().noneMatch(RequestOp::hasRequestTxn)
             && Stream.of(request.getSuccessList(), request.getFailureList())
                 .allMatch(
                     branch ->

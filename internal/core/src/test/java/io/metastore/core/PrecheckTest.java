@@ -106,6 +106,29 @@ final class PrecheckTest {
     assertKeptOut(ErrorCode.PERMISSION_DENIED, () -> change(ann, AuthRig.addUser("bob")));
   }
 
+  /** Such a transaction needs no permission to write, and without keys not even a user. */
+  @Test
+  void nestedTransactionsWithoutAWriteStayOut() {
+    users.done(write(put("/a/x", "")));
+    int logged = users.rig.consensus.proposals.size();
+    TxnRequest empty = Ops.txn(Ops.nested(Ops.txn())).build();
+    TxnRequest.Builder inner =
+        Ops.txn()
+            .addCompare(Ops.hasValue("/a/x", LARGE))
+            .addFailure(Ops.range(Texts.range("/a/x")));
+
+    var ofNobody = root.as(Identity.ANONYMOUS).txn(empty, TIMEOUT);
+    var ofAnn = ann.txn(Ops.txn(Ops.nested(inner)).build(), TIMEOUT);
+    assertEquals(logged, users.rig.consensus.proposals.size(), "proposals");
+    assertFalse(ofAnn.isDone(), "answered before the barrier");
+    users.rig.consensus.barriers.forEach(barrier -> barrier.complete(null));
+
+    assertTrue(ofNobody.resultNow().getResponses(0).getResponseTxn().getSucceeded());
+    var nested = ofAnn.resultNow().getResponses(0).getResponseTxn();
+    assertFalse(nested.getSucceeded());
+    assertEquals(1, nested.getResponses(0).getResponseRange().getCount());
+  }
+
   @Test
   void writesBeyondAQuotaStayOut() {
     setQuota(1000, 1);

@@ -30,11 +30,20 @@ public final class Txns {
   private Txns() {}
 
   /**
-   * Returns true if every operation in both branches is a range. Such a transaction needs no log
-   * entry.
+   * Returns true if both branches, and all nested transactions, have only ranges. Such a
+   * transaction gets no log entry, because it needs no permission to write.
    */
   public static boolean isReadOnly(TxnRequest request) {
-    return operations(request).allMatch(RequestOp::hasRequestRange);
+    return onlyReads(request.getSuccessList()) && onlyReads(request.getFailureList());
+  }
+
+  private static boolean onlyReads(List<RequestOp> branch) {
+    for (RequestOp op : branch) {
+      if (!op.hasRequestRange() && !(op.hasRequestTxn() && isReadOnly(op.getRequestTxn()))) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns true if every operation in both branches is a serializable range. */
@@ -45,7 +54,8 @@ public final class Txns {
 
   /** Returns what a read-only transaction may read: the keys of its conditions, and its ranges. */
   public static List<RangeRequest> reads(TxnRequest request) {
-    return Stream.concat(compared(request), operations(request).map(RequestOp::getRequestRange))
+    Stream<RequestOp> ranges = allOperations(request).stream().filter(RequestOp::hasRequestRange);
+    return Stream.concat(allCompared(request).stream(), ranges.map(RequestOp::getRequestRange))
         .toList();
   }
 
@@ -71,11 +81,13 @@ public final class Txns {
   }
 
   private static Stream<TxnRequest> withNested(TxnRequest request) {
-    return Stream.concat(
-        Stream.of(request),
-        operations(request)
-            .filter(RequestOp::hasRequestTxn)
-            .flatMap(op -> withNested(op.getRequestTxn())));
+    List<TxnRequest> all = new ArrayList<>(List.of(request));
+    for (int i = 0; i < all.size(); i++) {
+      operations(all.get(i))
+          .filter(RequestOp::hasRequestTxn)
+          .forEach(op -> all.add(op.getRequestTxn()));
+    }
+    return all.stream();
   }
 
   private static Stream<RequestOp> operations(TxnRequest request) {

@@ -118,10 +118,13 @@ public sealed interface Command {
       failure = List.copyOf(failure);
     }
 
-    /** Returns whether both branches have ranges only. */
+    /** Returns whether both branches, and all nested transactions, have ranges only. */
     public boolean isReadOnly() {
-      return success.stream().allMatch(op -> op instanceof Range)
-          && failure.stream().allMatch(op -> op instanceof Range);
+      return success.stream().allMatch(Txn::onlyReads) && failure.stream().allMatch(Txn::onlyReads);
+    }
+
+    private static boolean onlyReads(Operation op) {
+      return op instanceof Range || (op instanceof Txn nested && nested.isReadOnly());
     }
   }
 

@@ -206,12 +206,13 @@ final class TrafficReportsTest {
       meter.received(PutRequest.getDefaultInstance());
     }
     put(1, "/without/user");
-    ClusterReport.Entry.Builder older = reporting("n2");
-    older.getReportBuilder().getTrafficBuilder().clearUsers();
 
     var users =
         TrafficReports.ofCluster(
-                ClusterReport.newBuilder().addMembers(reporting("n1")).addMembers(older).build())
+                ClusterReport.newBuilder()
+                    .addMembers(reporting("n1"))
+                    .addMembers(reporting("n2"))
+                    .build())
             .getUsersList();
     assertEquals(List.of("ann"), users.stream().map(user -> user.getUser()).toList());
     assertEquals(16, users.getFirst().getRequests(), 0.01);

@@ -74,7 +74,7 @@ public final class PeerLink implements AutoCloseable {
       return CompletableFuture.failedFuture(e);
     }
     CompletableFuture<byte[]> answer = connection.ask(kind, body, timeout);
-    CompletableFuture<byte[]> unused =
+    var _ =
         answer.whenComplete(
             (done, failure) -> {
               if (failure != null && !(failure instanceof RequestFailedException)) {

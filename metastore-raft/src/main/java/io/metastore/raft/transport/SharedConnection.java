@@ -182,7 +182,7 @@ public final class SharedConnection implements AutoCloseable {
     } else if (!accepted) {
       answer.completeExceptionally(new IOException("too many requests wait for " + address));
     }
-    CompletableFuture<byte[]> unused =
+    var _ =
         timer
             .limit(answer, timeout)
             .whenComplete(

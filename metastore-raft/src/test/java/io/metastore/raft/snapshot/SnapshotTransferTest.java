@@ -100,7 +100,7 @@ final class SnapshotTransferTest {
         new StoreSnapshots(
             source, damage, engine, temp.resolve("snapshots"), StoreSnapshots.IDLE_MAX);
     folders = new StoreFolders(Files.createDirectories(temp.resolve("member")));
-    Path unused = Files.createDirectories(folders.current());
+    var _ = Files.createDirectories(folders.current());
   }
 
   private void setState(StoreState state) {

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +49,9 @@ final class ArchiveSnapshots implements SnapshotLayout {
   private final StoreCheckpoints checkpoints;
   private final NodeMetrics metrics;
   private final ArchiveAlarm alarm;
+
+  private final AtomicBoolean retryWanted = new AtomicBoolean();
+  private volatile boolean saving;
 
   // The series that the last call of folder() has found.
   private @Nullable ArchiveSeries series;
@@ -92,8 +96,10 @@ final class ArchiveSnapshots implements SnapshotLayout {
 
   @Override
   public boolean isLost() {
-    if (System.nanoTime() - lookNanos < plan.logInterval().toNanos()
-        || alarm.isFailing(ArchiveAlarm.Work.SNAPSHOT)) {
+    if (alarm.isFailing(ArchiveAlarm.Work.SNAPSHOT)) {
+      return retryWanted.getAndSet(false);
+    }
+    if (System.nanoTime() - lookNanos < plan.logInterval().toNanos()) {
       return false;
     }
     lookNanos = System.nanoTime();
@@ -116,8 +122,25 @@ final class ArchiveSnapshots implements SnapshotLayout {
     }
   }
 
+  /**
+   * Ends the pause after a failed snapshot. Returns true while a snapshot is saved. Thread-safe.
+   */
+  boolean retry() {
+    retryWanted.set(true);
+    return saving;
+  }
+
   @Override
   public void save(Instant now) throws IOException {
+    saving = true;
+    try {
+      upload(now);
+    } finally {
+      saving = false;
+    }
+  }
+
+  private void upload(Instant now) throws IOException {
     long started = System.nanoTime();
     var snapshots = new SeriesSnapshots(Objects.requireNonNull(series), member.memberId());
     SeriesSnapshots.Sizes sizes;

@@ -133,6 +133,8 @@ public final class Archiver {
   private volatile @Nullable Long lookSince;
   // Null unless this member writes the archive. Only the task uses the object.
   private volatile @Nullable SeriesWriter writer;
+  // Null until the member has started its snapshots.
+  private volatile @Nullable ArchiveSnapshots snapshots;
 
   // The fields below belong to the task.
   private final StandIn standIn;
@@ -186,8 +188,11 @@ public final class Archiver {
 
   /** Returns the layout of the snapshots that belong to this log. */
   public SnapshotLayout snapshots(StoreCheckpoints checkpoints) {
-    return new ArchiveSnapshots(
-        plan, member, () -> Optional.ofNullable(written), checkpoints, metrics, alarm);
+    var layout =
+        new ArchiveSnapshots(
+            plan, member, () -> Optional.ofNullable(written), checkpoints, metrics, alarm);
+    snapshots = layout;
+    return layout;
   }
 
   /**
@@ -227,6 +232,15 @@ public final class Archiver {
     if (!alarm.failingFor().isZero() || alarm.isFailing(ArchiveAlarm.Work.HISTORY)) {
       throw new IOException(archive + " cannot be written, or a restore would not choose it");
     }
+  }
+
+  /**
+   * Has a failed snapshot tried again at once. Returns true while it is saved, and the log is
+   * archived too. The alarm of the earlier failure then says nothing about this attempt.
+   */
+  public boolean retrySnapshot() {
+    ArchiveSnapshots layout = snapshots;
+    return layout != null && layout.retry() && isCopying();
   }
 
   /** Returns the name of the series that is written, if a restore would not choose it; else "". */

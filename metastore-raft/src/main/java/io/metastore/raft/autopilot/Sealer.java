@@ -37,7 +37,7 @@ final class Sealer implements EpochRules.Leader {
   private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
   private static final Duration COMMIT_MAX = Duration.ofSeconds(5);
 
-  /** A stop gives up when the archive has failed for so long. */
+  /** A stop gives up when the archive has failed for so long, and no upload is under way. */
   private static final Duration FAILURES_MAX = Duration.ofSeconds(10);
 
   /** The rules of a bucket may move old files to cold storage. */
@@ -165,6 +165,9 @@ final class Sealer implements EpochRules.Leader {
       return waited > AutoCluster.SAVE_MAX.toNanos() ? "the upload takes too long" : null;
     } catch (IOException e) {
       TaskScope.pause(PAUSE_MIN.toNanos());
+      if (archiver.retrySnapshot() && waited <= AutoCluster.SAVE_MAX.toNanos()) {
+        return null;
+      }
       return System.nanoTime() - workedNanos > FAILURES_MAX.toNanos()
           ? FileErrors.describe(e)
           : null;

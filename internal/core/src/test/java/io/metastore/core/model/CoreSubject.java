@@ -59,10 +59,10 @@ final class CoreSubject implements Subject {
     List<CompletableFuture<Answer>> futures = new ArrayList<>();
     for (Command command : drain) {
       CompletableFuture<Answer> answer = start(command);
-      if (answer.isCompletedExceptionally()) {
-        // It has overtaken the commands in flight, but the model answers it after them.
-        member.log().drain();
-        answer = start(command);
+      if (answer.isCompletedExceptionally() && !futures.isEmpty()) {
+        // A refusal before the log has overtaken the commands in flight, so the command is repeated
+        // after them.
+        break;
       }
       futures.add(answer);
       if (futures.size() == 1 && ++drains % DRAINS_PER_RAISE == 0) {

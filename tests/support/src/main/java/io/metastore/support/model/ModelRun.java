@@ -49,20 +49,28 @@ final class ModelRun {
     }
   }
 
+  /** Executes one drain. Returns the number of commands that the subject has taken into it. */
+  private int drain(List<Command> commands) throws MismatchException {
+    long before = model.revision();
+    List<Answer> answered = subject.write(commands);
+    for (int i = 0; i < Math.max(1, answered.size()); i++) {
+      compare(commands.get(i), model.execute(commands.get(i)), answered.get(i));
+    }
+    List<KeyChange> events = new ArrayList<>();
+    for (long at = before + 1; at <= model.revision(); at++) {
+      events.addAll(model.events(at));
+    }
+    compare("the events of the watcher", events, subject.receivedEvents());
+    return answered.size();
+  }
+
   private void execute(Step step) throws MismatchException {
     switch (step) {
       case Step.Write write -> {
-        long before = model.revision();
-        List<Answer> expected = write.drain().stream().map(model::execute).toList();
-        List<Answer> answered = subject.write(write.drain());
-        for (int i = 0; i < expected.size(); i++) {
-          compare(write.drain().get(i), expected.get(i), answered.get(i));
+        List<Command> rest = write.drain();
+        while (!rest.isEmpty()) {
+          rest = rest.subList(drain(rest), rest.size());
         }
-        List<KeyChange> events = new ArrayList<>();
-        for (long at = before + 1; at <= model.revision(); at++) {
-          events.addAll(model.events(at));
-        }
-        compare("the events of the watcher", events, subject.receivedEvents());
       }
       case Step.Read read -> compare(read.command());
       case Step.Flush flush -> subject.flush();

@@ -13,7 +13,7 @@ public interface Subject extends AutoCloseable {
   /**
    * Executes writing commands in order, all in one drain of the log.
    *
-   * @return an answer for each command
+   * @return an answer for each command. The drain may end early, but has at least one command
    */
   List<Answer> write(List<Command> drain);
 

@@ -100,7 +100,11 @@ record KeyFacade(
 
   CompletableFuture<OpenResponse<TxnResponse>> txn(TxnRequest request, Duration timeout) {
     Runnable check = () -> TxnRequests.check(request, writes.settings().txnOpsMax());
-    if (Txns.isReadOnly(request)) {
+    // As in etcd, a transaction with a nested one has the size limit of a write.
+    boolean tooLarge =
+        request.getSerializedSize() > writes.settings().requestBytesMax()
+            && Txns.allOperations(request).stream().anyMatch(RequestOp::hasRequestTxn);
+    if (Txns.isReadOnly(request) && !tooLarge) {
       return read(check, Txns.isSerializable(request), timeout, into -> reads.txn(request, into));
     }
     RequestOp op = RequestOp.newBuilder().setRequestTxn(request).build();

@@ -29,6 +29,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -101,15 +102,19 @@ final class MixedCluster implements AutoCloseable {
   }
 
   /** Starts a member with a release, without waiting for it. */
-  ServerProcess launch(int member, Path release) throws IOException {
-    return members.launch(
-        name(member),
-        (folder, port, flags) -> ServerProcess.launchRelease(release, folder, port, flags),
+  ServerProcess launch(int member, Path release, String... further) throws IOException {
+    List<String> all = new ArrayList<>(List.of(further));
+    Collections.addAll(
+        all,
         "--initial-cluster-state=" + (joined.contains(member) ? "existing" : "new"),
         "--bcrypt-cost=4",
         // For a busy machine.
         "--election-timeout=2500",
         "--request-timeout=20000");
+    return members.launch(
+        name(member),
+        (folder, port, flags) -> ServerProcess.launchRelease(release, folder, port, flags),
+        all.toArray(String[]::new));
   }
 
   /** Stops a member with SIGTERM. */

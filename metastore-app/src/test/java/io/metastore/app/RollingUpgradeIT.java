@@ -193,7 +193,10 @@ final class RollingUpgradeIT {
     private void newMemberWithoutDataRejoinsOldOnes() throws Exception {
       cluster.stop(0);
       cluster.loseData(0);
-      cluster.launch(0, current);
+      // The peer key was on the lost disk.
+      Path password =
+          Files.writeString(Files.createTempFile(temp, "password", ""), FailoverClient.PASSWORD);
+      cluster.launch(0, current, "--initial-root-password-file=" + password);
       cluster.awaitReady(0);
       assertTrue(cluster.hasSnapshot(0));
       check("a new member has the snapshot of an old leader");

@@ -316,11 +316,7 @@ final class RestoreFromIT {
       member.restore("/a/1 --at " + point, file).failed(ExitCodes.NOT_FOUND, "not have that point");
     }
     Ended timed = member.restore("/a/1 --dry-run --at " + then, file);
-    if (kind.endsWith("etcd")) {
-      timed.failed(ExitCodes.NOT_FOUND, "it has no times");
-    } else {
-      timed.failed(0, "to revision " + first + " of " + file);
-    }
+    timed.failed(0, "to revision " + first + " of " + file);
     assertEquals(Map.of(), member.values("/a/"));
     member.restore("/a/1 --rev " + first, file).ok();
     assertEquals("first", member.store.get("/a/1").orElseThrow().valueText());

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Draws one server's ratios to etcd as an SVG chart. It reads figures.tsv of real-loads.sh or of large-store.sh, or
-# several such files joined into one. This makes the chart of the README:
+# Draws one server's ratios to etcd as an SVG chart. It reads figures.tsv of real-loads.sh, or several such files
+# joined into one. This makes the chart of the README:
 #
 #   tests/benchmarks/chart.sh docs/images/benchmarks.tsv MetaStore > docs/images/benchmarks.svg
 #
@@ -55,12 +55,6 @@ bars() { # row
     silent) bar "$1" millis 'time to replace a silent leader' ;;
     stop) bar "$1" millis 'pause at an orderly stop of the leader' ;;
     idle) bar "$1" percent 'CPU time of an idle member' ;;
-    large-store)
-      bar "$1" p99 'large store: p99 of updates'
-      bar "$1" memory 'large store: resident memory'
-      bar "$1" disk 'large store: disk space'
-      bar "$1" restart-seconds 'large store: time to restart'
-      ;;
   esac
 }
 

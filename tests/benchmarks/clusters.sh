@@ -1,4 +1,4 @@
-# The clusters of real-loads.sh and replicas.sh, which source this file: one for each server, all at the same time.
+# The clusters of the scripts that source this file: one for each server, all at the same time.
 # shellcheck shell=bash
 # shellcheck disable=SC2154  # real-loads.sh and servers.sh set the variables
 
@@ -40,12 +40,6 @@ use() { # server
 
 launch_member() { # server member
   launch "$1" "$2"
-  clusters[$1]=${groups[*]}
-}
-
-end_last_member() { # server
-  kill_member "${#groups[@]}"
-  unset 'groups[-1]'
   clusters[$1]=${groups[*]}
 }
 

@@ -167,12 +167,6 @@ post() { # path json [member]
   curl -sf --noproxy '*' --max-time 120 --retry 5 -d "$2" "$(endpoints "${3:-1}")/v3/$1"
 }
 
-remove_member() { # member
-  local id
-  id=$(post cluster/member/list '{}' | tr '{' '\n' | sed -n "s/.*\"ID\":\"\([0-9]*\)\",\"name\":\"m$1\".*/\1/p")
-  post cluster/member/remove "{\"ID\":\"$id\"}" >/dev/null
-}
-
 # The member that leads.
 leader() {
   local m

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The turns of {@code tests/benchmarks/clusters.sh} favour no server. */
-@Tag("loads")
+@Tag("release")
 final class BenchmarkTurnsIT {
   @TempDir private Path folder;
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Test of {@code tests/benchmarks/cloud-volumes.sh} with short rows. */
-@Tag("loads")
+@Tag("release")
 final class CloudVolumesScriptIT {
   @Test
   void rowsAreMeasuredAndABusyVolumeCostsTheLeadership(@TempDir Path folder) throws Exception {

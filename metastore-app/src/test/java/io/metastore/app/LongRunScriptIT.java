@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests of {@code tests/benchmarks/long-run.sh} with a small store, and of its report. */
-@Tag("loads")
+@Tag("release")
 final class LongRunScriptIT {
   private static final Path ROOT = Path.of("..").toAbsolutePath();
   private static final String SCRIPT = ROOT.resolve("tests/benchmarks/long-run.sh").toString();

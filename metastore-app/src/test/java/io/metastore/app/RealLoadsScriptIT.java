@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests of {@code tests/benchmarks/real-loads.sh}, mostly with etcd, which starts fastest. */
-@Tag("loads")
+@Tag("release")
 final class RealLoadsScriptIT {
   private static final Path ETCD = Path.of("/usr/bin/etcd");
   private static final String SCRIPT =

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests of {@code tests/benchmarks/recipes.sh} with short loads. */
-@Tag("loads")
+@Tag("release")
 final class RecipesScriptIT {
   private static final String SCRIPT =
       Path.of("../tests/benchmarks/recipes.sh").toAbsolutePath().toString();

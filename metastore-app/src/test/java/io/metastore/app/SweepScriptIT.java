@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Test of {@code tests/benchmarks/sweep.sh} with one member, and one step of each row. */
-@Tag("loads")
+@Tag("release")
 final class SweepScriptIT {
   private static final String SCRIPT =
       Path.of("../tests/benchmarks/sweep.sh").toAbsolutePath().toString();

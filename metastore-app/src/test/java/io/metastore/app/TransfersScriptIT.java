@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests of {@code tests/benchmarks/transfers.sh} with short loads of the Java client. */
-@Tag("loads")
+@Tag("release")
 final class TransfersScriptIT {
   private static final String SCRIPT =
       Path.of("../tests/benchmarks/transfers.sh").toAbsolutePath().toString();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Test of {@code tests/benchmarks/written-bytes.sh} with short rows. */
-@Tag("loads")
+@Tag("release")
 final class WrittenBytesScriptIT {
   @Test
   void eachRowIsMeasured(@TempDir Path folder) throws Exception {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Vert.x's suite on etcd. */
-@Tag("examples")
+@Tag("nightly")
 final class EtcdSuiteIT extends VertxSuite {
   @AutoClose private static Etcd etcd;
   @AutoClose private static Metastore client;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.runner.Description;
 
 /** Vert.x's suite on a server from the distribution. */
-@Tag("examples")
+@Tag("nightly")
 final class ServerSuiteIT extends VertxSuite {
   private static final String ENDPOINT = "http://127.0.0.1:" + FreePorts.next();
 

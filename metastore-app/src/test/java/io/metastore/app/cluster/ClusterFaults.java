@@ -1,11 +1,10 @@
 package io.metastore.app.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.metastore.app.Releases;
-import io.metastore.app.Sizes;
-import io.metastore.support.rotation.Rotation;
 import io.metastore.testkit.storage.Seed;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,25 +12,22 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Test of a cluster with random faults, for each storage engine and each transport. */
+/** Test of a cluster with faults, for each storage engine and each transport. */
 @Isolated // Its load takes both processors for as long as the test lasts.
 abstract class ClusterFaults {
-  /** Texts, separated by commas, one of which the names of the selected faults have. */
-  private static final List<String> ONLY =
-      List.of(System.getProperty("metastore.it.only", "").split(",", -1));
+  /** Pattern for the names of the kinds that run in place of {@link #usual}. */
+  private static final Optional<Pattern> ONLY =
+      Optional.ofNullable(System.getProperty("metastore.faults.only")).map(Pattern::compile);
 
-  /** Number of faults, of all kinds in turn; in a build, one of each family. */
-  private static final int COUNT = Integer.getInteger("metastore.it.faults", 0);
-
-  /** Number of families of which a build selects a fault. */
-  private static final int FAMILIES_MET =
-      Sizes.of("metastore.it.families", 1, FaultKinds.FAMILIES.size());
+  /** Number of times that each fault runs. */
+  private static final int ROUNDS = Integer.getInteger("metastore.faults.rounds", 1);
 
   @TempDir private Path folder;
 
@@ -65,11 +61,7 @@ abstract class ClusterFaults {
       "--heartbeat-interval=50",
       "--election-timeout=500"
     };
-    List<FaultRun.Trouble> faults =
-        new ArrayList<>(COUNT == 0 ? ofBuild(random) : allInTurn(random));
-    if (COUNT == 0 && hasRecipes()) {
-      Rotation.ofThisBuild().ifPresent(rotation -> faults.add(FailoverFault.of(rotation.number())));
-    }
+    List<FaultRun.Trouble> faults = selected(random);
     if (hasReplica() && faults.size() > 1) {
       faults.add(ReplicaFault.WITH_LEADER);
     }
@@ -108,51 +100,19 @@ abstract class ClusterFaults {
     return engine.equals("rocksdb");
   }
 
-  /** Returns the faults of a rotation. */
-  List<FaultRun.Trouble> of(long rotation) {
-    return FaultKinds.of(rotation, engine.equals("rocksdb"));
-  }
+  /** Returns the faults of every build. A fault that has shown a bug belongs here. */
+  abstract List<FaultRun.Trouble> usual();
 
-  private List<FaultRun.Trouble> ofBuild(Random random) throws InterruptedException {
-    Optional<Rotation> rotation = Rotation.ofThisBuild();
+  private List<FaultRun.Trouble> selected(Random random) {
+    List<FaultRun.Trouble> kinds = ONLY.map(ClusterFaults::matching).orElseGet(this::usual);
+    assertFalse(kinds.isEmpty(), () -> "no fault has this in its name: " + ONLY.orElseThrow());
     List<FaultRun.Trouble> faults = new ArrayList<>();
-    if (rotation.isEmpty()) {
-      for (List<FaultRun.Trouble> family : FaultKinds.FAMILIES) {
-        List<FaultRun.Trouble> brief = new ArrayList<>(family);
-        brief.removeAll(FaultKinds.LONG);
-        faults.add(brief.get(random.nextInt(brief.size())));
-      }
-      Collections.shuffle(faults, random);
-      return faults.subList(0, FAMILIES_MET);
-    }
-    long number = rotation.get().number();
-    faults.addAll(of(number));
+    Collections.nCopies(ROUNDS, kinds).forEach(faults::addAll);
     Collections.shuffle(faults, random);
-    List<FaultRun.Trouble> selected = faults.subList(0, Math.min(FAMILIES_MET, faults.size()));
-    System.out.printf(
-        "%s: rotation %d (%s) selects %s, repeat with CI=true and -D%s=%d%n",
-        getClass().getSimpleName(),
-        number,
-        rotation.get().origin(),
-        selected,
-        Rotation.PROPERTY,
-        number);
-    return selected;
+    return faults;
   }
 
-  private static List<FaultRun.Trouble> allInTurn(Random random) {
-    List<FaultRun.Trouble> faults = new ArrayList<>();
-    while (faults.size() < COUNT) {
-      List<FaultRun.Trouble> all = new ArrayList<>();
-      FaultKinds.FAMILIES.forEach(all::addAll);
-      all.addAll(FailoverFault.ALL);
-      all.removeIf(fault -> ONLY.stream().noneMatch(fault.toString()::contains));
-      if (all.isEmpty()) {
-        throw new IllegalArgumentException("no fault has this in its name: " + ONLY);
-      }
-      Collections.shuffle(all, random);
-      faults.addAll(all);
-    }
-    return faults.subList(0, COUNT);
+  private static List<FaultRun.Trouble> matching(Pattern name) {
+    return FaultKinds.ALL.stream().filter(fault -> name.matcher(fault.toString()).find()).toList();
   }
 }

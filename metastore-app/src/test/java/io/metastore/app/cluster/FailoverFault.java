@@ -28,12 +28,6 @@ record FailoverFault(Kind kind, boolean leader, boolean timed) implements FaultR
   /** The longest TTL that the manual recommends, because the machine may be busy. */
   private static final Duration TTL = Duration.ofSeconds(15);
 
-  /** Returns the fault of a build, which must pass on a slow machine. */
-  static FailoverFault of(long rotation) {
-    FailoverFault fault = ALL.get(Math.floorMod(rotation, ALL.size()));
-    return new FailoverFault(fault.kind, fault.leader, false);
-  }
-
   @Override
   public void happen(FaultRun run, ClientLoad load) throws Exception {
     String member = member(run);

@@ -138,7 +138,8 @@ final class FaultRun {
   private List<Event> run(
       String what, Trouble trouble, ReplicaFault ofReplica, ClientLoad load, RecipeLoad recipes)
       throws Exception {
-    LockLoad locks = LockLoad.start(cluster, trouble::client, load.prefix() + "lock");
+    LockLoad locks =
+        LockLoad.start(cluster, trouble::client, load.prefix() + "lock", random.nextLong());
     List<RecordedOperation> history;
     try {
       load.awaitProgress(cluster.running(), SERVED);

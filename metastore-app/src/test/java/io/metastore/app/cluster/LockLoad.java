@@ -20,11 +20,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -47,19 +47,22 @@ final class LockLoad {
   private record Grant(String key, long revision) {}
 
   private final String name;
+  private final Random random;
   private final Queue<Grant> grants = new ConcurrentLinkedQueue<>();
   private final Queue<Grant> takenAway = new ConcurrentLinkedQueue<>();
   private final List<MemberClient> clients = new CopyOnWriteArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
   private final CountDownLatch stop = new CountDownLatch(1);
 
-  private LockLoad(String name) {
+  private LockLoad(String name, long seed) {
+    this.random = new Random(seed);
     this.name = name;
   }
 
   /** Starts one client of each member. */
-  static LockLoad start(ProcessCluster cluster, ClientLoad.Connections connections, String name) {
-    LockLoad load = new LockLoad(name);
+  static LockLoad start(
+      ProcessCluster cluster, ClientLoad.Connections connections, String name, long seed) {
+    LockLoad load = new LockLoad(name, seed);
     for (String member : cluster.withClients()) {
       MemberClient client = connections.client(cluster, member);
       load.clients.add(client);
@@ -70,17 +73,16 @@ final class LockLoad {
 
   private void contend(MemberClient client, MemberStarts starts) {
     try {
-      while (!stop.await(
-          ThreadLocalRandom.current().nextLong(HELD_MILLIS), TimeUnit.MILLISECONDS)) {
+      while (!stop.await(random.nextLong(HELD_MILLIS), TimeUnit.MILLISECONDS)) {
         starts.giveWay();
-        long lease = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+        long lease = random.nextLong(1, Long.MAX_VALUE);
         try {
           var _ =
               client
                   .leases()
                   .leaseGrant(
                       LeaseGrantRequest.newBuilder().setID(lease).setTTL(LEASE_SECONDS).build());
-          if (ThreadLocalRandom.current().nextBoolean()) {
+          if (random.nextBoolean()) {
             callImpatiently(lease);
           }
           holdOnce(client, lease);
@@ -96,7 +98,6 @@ final class LockLoad {
   }
 
   private void callImpatiently(long lease) {
-    ThreadLocalRandom random = ThreadLocalRandom.current();
     try {
       var _ =
           clients
@@ -131,7 +132,7 @@ final class LockLoad {
   }
 
   private void holdOnce(MemberClient client, long lease) throws InterruptedException {
-    if (ThreadLocalRandom.current().nextBoolean()) {
+    if (random.nextBoolean()) {
       leadOnce(client, lease);
       return;
     }

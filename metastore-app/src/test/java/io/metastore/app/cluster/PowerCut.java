@@ -28,6 +28,17 @@ record PowerCut(
         .toList();
   }
 
+  /**
+   * Returns the cut of every build. It comes at the end of the phase, where the most must be on the
+   * disk. If a client has been told of its success there, names must be on the disk too, so the
+   * journal is lost. Elsewhere the danger is a new name for a file without its content.
+   */
+  static PowerCut usual(PowerPhase phase, String system, long seed) {
+    String point = phase.points().getLast();
+    return new PowerCut(
+        phase, point, system, !point.equals(PowerPhase.END), seed + point.hashCode());
+  }
+
   /** Runs the phase, the cut and the checks in an empty folder. */
   void run(Path folder) throws Exception {
     try (PowerCluster cluster = new PowerCluster(folder, this)) {

@@ -1,13 +1,12 @@
 package io.metastore.app.cluster;
 
-import io.metastore.support.rotation.Rotation;
 import io.metastore.testkit.storage.Seed;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -18,24 +17,25 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Power cuts beneath the log and RocksDB together, in each {@link PowerPhase}. */
 @Tag("faults")
 final class PowerCutsIT {
-  /** Returns one cut at each point. The file systems take turns, so each phase has both. */
-  static List<PowerCut> cuts() throws InterruptedException {
+  /** Returns the cuts that {@code metastore.power.only} selects, or else one in each phase. */
+  static List<PowerCut> cuts() {
     long seed = Seed.random("PowerCutsIT").nextLong();
-    long turn = Rotation.ofThisBuild().map(Rotation::number).orElse(seed);
-    Optional<Pattern> only =
-        Optional.ofNullable(System.getProperty("metastore.power.only")).map(Pattern::compile);
-    List<PowerCut> cuts = new ArrayList<>();
-    for (PowerPhase phase : PowerPhase.values()) {
-      for (String point : phase.points()) {
-        List<PowerCut> all = PowerCut.at(phase, point, seed);
-        if (only.isPresent()) {
-          all.stream().filter(cut -> only.get().matcher(cut.toString()).find()).forEach(cuts::add);
-        } else {
-          cuts.add(all.get(Math.floorMod(turn++, all.size())));
-        }
+    String only = System.getProperty("metastore.power.only");
+    if (only == null) {
+      List<PowerCut> cuts = new ArrayList<>();
+      for (PowerPhase phase : PowerPhase.values()) {
+        String system = LoopDisk.FILE_SYSTEMS.get(cuts.size() % LoopDisk.FILE_SYSTEMS.size());
+        cuts.add(PowerCut.usual(phase, system, seed));
       }
+      return cuts;
     }
-    return cuts;
+    Pattern name = Pattern.compile(only);
+    return Stream.of(PowerPhase.values())
+        .flatMap(
+            phase ->
+                phase.points().stream().flatMap(point -> PowerCut.at(phase, point, seed).stream()))
+        .filter(cut -> name.matcher(cut.toString()).find())
+        .toList();
   }
 
   @ParameterizedTest(name = "{0}")

@@ -4,10 +4,9 @@
  * fail. {@link io.metastore.app.cluster.FaultRun} runs the faults and lists the checks after each
  * of them.
  *
- * <p>In a build, a run is short, with one fault of each family. {@code -Dmetastore.it.faults=N}
- * sets the number of faults. {@code -Dmetastore.it.only=FULL} selects the faults with that text in
- * their names. {@code -Dmetastore.seed=N} repeats the random choices of a run. A fault that the
- * machine does not support is skipped, and the report has the reason.
+ * <p>Each test names the faults that it usually runs. {@code -Dmetastore.faults.only=FULL} selects
+ * the faults with that pattern in their names instead. A fault that the machine does not support is
+ * skipped, and the report has the reason.
  */
 @NullMarked
 package io.metastore.app.cluster;

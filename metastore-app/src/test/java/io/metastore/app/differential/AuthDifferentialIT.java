@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
-import io.metastore.app.Sizes;
 import io.metastore.core.message.AuthEnableRequest;
 import io.metastore.core.message.AuthUserAddRequest;
 import io.metastore.core.message.AuthUserChangePasswordRequest;
@@ -28,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class AuthDifferentialIT {
   private static final long SEED = Seed.of("AuthDifferentialIT");
-  private static final int STEPS = Sizes.of("metastore.differential.auth.steps", 300, 1500);
+  private static final int STEPS = Integer.getInteger("metastore.differential.auth.steps", 1500);
 
   /** Some seeds lock all users out early, and need more steps until enough calls are allowed. */
   private static final int STEPS_MAX = 10 * STEPS;

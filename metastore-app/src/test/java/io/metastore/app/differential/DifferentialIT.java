@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import com.google.protobuf.Message;
-import io.metastore.app.Sizes;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.HashKVRequest;
@@ -53,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Order(0)
 @Tag("essential")
 final class DifferentialIT {
-  private static final int PROGRAMS = Sizes.of("metastore.differential.programs", 30, 150);
+  private static final int PROGRAMS = Integer.getInteger("metastore.differential.programs", 150);
   private static final int STEPS = 200;
   private static final long SEED = Seed.of("DifferentialIT");
   private static final Duration SHRINKING = Duration.ofSeconds(60);

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.metastore.app.Sizes;
 import io.metastore.core.message.HashKVRequest;
 import io.metastore.core.message.PutRequest;
 import io.metastore.support.Etcd;
@@ -30,7 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Test that the JSON gateway answers as etcd's. {@link DifferentialIT} has the seeds' meaning. */
 final class GatewayDifferentialIT {
-  private static final int PROGRAMS = Sizes.of("metastore.differential.programs", 30, 300) / 15;
+  private static final int PROGRAMS =
+      Integer.getInteger("metastore.differential.programs", 300) / 15;
   private static final int STEPS = 200;
   private static final long SEED = Seed.of("GatewayDifferentialIT");
 

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
-import io.metastore.app.Sizes;
 import io.metastore.app.grpc.stub.ElectionGrpc;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.LeaseGrpc;
@@ -46,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Order(0)
 final class LockDifferentialIT {
   private static final long SEED = Seed.of("LockDifferentialIT");
-  private static final int STEPS = Sizes.of("metastore.differential.lock.steps", 100, 1000);
+  private static final int STEPS = Integer.getInteger("metastore.differential.lock.steps", 1000);
 
   /** The keys of the last name are below the first one. */
   private static final List<String> NAMES = List.of("a", "b", "a/1");

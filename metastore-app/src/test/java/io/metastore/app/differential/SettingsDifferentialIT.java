@@ -3,7 +3,6 @@ package io.metastore.app.differential;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.app.Sizes;
 import io.metastore.app.cli.ServeArguments;
 import io.metastore.app.config.ConfigException;
 import io.metastore.app.config.ServerConfig;
@@ -36,7 +35,7 @@ import picocli.CommandLine.ParameterException;
  */
 final class SettingsDifferentialIT {
   private static final Path ETCD = ReferenceEtcd.EXECUTABLE;
-  private static final int SET_UPS = Sizes.of("metastore.setups", 40, 80);
+  private static final int SET_UPS = Integer.getInteger("metastore.setups", 80);
 
   /**
    * Difference that is meant. {@code docs/reference/compatibility.md} has them too.

@@ -1,7 +1,6 @@
 package io.metastore.raft.explorer;
 
 import io.metastore.api.file.FileTrees;
-import io.metastore.support.rotation.Rotation;
 import io.metastore.testkit.storage.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,20 +16,19 @@ import java.util.concurrent.Callable;
 import java.util.function.LongFunction;
 
 /**
- * Schedules with consecutive seeds, for a time. {@link Explorer} lists the settings. Public for
- * {@link ProbedClasses} only; for one thread.
+ * Schedules with the seeds that have found a bug, and then with consecutive seeds. {@link Explorer}
+ * lists the settings. Public for {@link ProbedClasses} only; for one thread.
  */
 public final class Exploration implements Callable<List<String>> {
   private static final String PREFIX = "metastore.explorer.";
   private static final String SEED = "seed ";
   private static final int EVENTS_SHOWN = 60;
 
-  /** More than a build explores, so that the next commit repeats no schedule. */
-  private static final long SEEDS_PER_BUILD = 10_000;
-
   /** A schedule waits most of its time, so one processor serves several. */
   private static final int LANES = Math.min(24, 6 * Runtime.getRuntime().availableProcessors());
 
+  private final List<Long> knownSeeds;
+  private final long schedulesMin;
   private final Duration budget;
   private final long firstSeed;
   private final int lanesMax;
@@ -40,18 +38,15 @@ public final class Exploration implements Callable<List<String>> {
   private final Optional<List<String>> replayed;
   private final long startNanos = System.nanoTime();
   private final Map<String, Long> counts = new TreeMap<>();
+  private int started;
 
   /** Creates an exploration without starting it. */
-  public Exploration(Properties settings) throws IOException, InterruptedException {
-    Optional<Rotation> rotation = Rotation.ofThisBuild();
-    String seconds = settings.getProperty(PREFIX + "seconds", rotation.isPresent() ? "300" : "45");
-    budget = Duration.ofSeconds(Long.parseLong(seconds));
+  public Exploration(Properties settings) throws IOException {
+    budget = Duration.ofSeconds(Long.parseLong(settings.getProperty(PREFIX + "seconds", "0")));
     lanesMax = Integer.parseInt(settings.getProperty(PREFIX + "lanes", String.valueOf(LANES)));
     keepGoing = Boolean.parseBoolean(settings.getProperty(PREFIX + "keep-going"));
-    plans =
-        Boolean.parseBoolean(settings.getProperty(PREFIX + "instances"))
-            ? Plan::withInstances
-            : Plan::of;
+    boolean instances = Boolean.parseBoolean(settings.getProperty(PREFIX + "instances"));
+    plans = instances ? Plan::withInstances : Plan::of;
     traces = Path.of(settings.getProperty(PREFIX + "traces", "target/explorer")).toAbsolutePath();
     String replay = settings.getProperty(PREFIX + "replay");
     replayed = replay == null ? Optional.empty() : Optional.of(Files.readAllLines(Path.of(replay)));
@@ -61,14 +56,20 @@ public final class Exploration implements Callable<List<String>> {
             .or(
                 () ->
                     Optional.ofNullable(settings.getProperty("metastore.seed")).map(Long::valueOf))
-            .or(() -> rotation.map(build -> build.number() * SEEDS_PER_BUILD))
             .orElseGet(() -> Seed.of("ExplorerIT"));
+    if (replayed.isPresent() || settings.getProperty("metastore.seed") != null) {
+      knownSeeds = List.of();
+    } else {
+      knownSeeds = instances ? KnownSeeds.WITH_INSTANCES : KnownSeeds.ALL;
+    }
+    String schedules = settings.getProperty(PREFIX + "schedules", instances ? "3" : "36");
+    schedulesMin = knownSeeds.size() + Long.parseLong(schedules);
   }
 
   /** Returns a report on each schedule that has violated an invariant. */
   @Override
   public List<String> call() throws Exception {
-    System.out.printf("explorer: %d s from -Dmetastore.seed=%d%n", budget.toSeconds(), firstSeed);
+    System.out.printf("explorer: schedules from -Dmetastore.seed=%d%n", firstSeed);
     Path memory = Path.of("/dev/shm");
     Path folder =
         Files.isWritable(memory)
@@ -90,11 +91,9 @@ public final class Exploration implements Callable<List<String>> {
 
   private List<String> explore(Lanes lanes) throws Exception {
     List<String> reports = new ArrayList<>();
-    long seed = firstSeed;
     do {
-      if (seed == firstSeed || (lanes.hasRoom() && goesOn(reports))) {
-        lanes.start(plans.apply(replayed.isPresent() ? firstSeed : seed), replayed);
-        seed++;
+      if (lanes.hasRoom() && goesOn(reports)) {
+        lanes.start(plans.apply(seedOf(started++)), replayed);
       }
       for (Lanes.Ended ended : lanes.observe()) {
         if (ended.failure().isPresent()) {
@@ -107,8 +106,16 @@ public final class Exploration implements Callable<List<String>> {
     return reports;
   }
 
+  private long seedOf(int schedule) {
+    if (schedule < knownSeeds.size()) {
+      return knownSeeds.get(schedule);
+    }
+    return replayed.isPresent() ? firstSeed : firstSeed + schedule - knownSeeds.size();
+  }
+
   private boolean goesOn(List<String> reports) {
-    return elapsed().compareTo(budget) < 0 && (keepGoing || reports.isEmpty());
+    return (started < schedulesMin || elapsed().compareTo(budget) < 0)
+        && (keepGoing || reports.isEmpty());
   }
 
   private Duration elapsed() {

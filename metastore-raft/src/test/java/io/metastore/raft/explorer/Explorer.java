@@ -8,8 +8,9 @@ import java.util.List;
  * takes the same system properties:
  *
  * <pre>
- *   metastore.seed                  seed of the first schedule; in CI it follows from the commit
- *   metastore.explorer.seconds      time after which no further schedule begins; 45, in CI 300
+ *   metastore.seed                  seed of the first schedule; leaves out the {@link KnownSeeds}
+ *   metastore.explorer.schedules    number of schedules with consecutive seeds; 36, with instances 3
+ *   metastore.explorer.seconds      time until which further schedules begin; 0
  *   metastore.explorer.lanes        most schedules at a time; six for each processor, at most 24
  *   metastore.explorer.patience     seconds within which members must catch up; 90
  *   metastore.explorer.replicas     share of the schedules that have replicas; 0.4

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.raft.paths.SpecialPaths;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
@@ -22,8 +21,8 @@ class ExplorerIT {
   /** True if the paths that only some schedules enter are required too. */
   private static final boolean ALL_PATHS = Boolean.getBoolean("metastore.explorer.all-paths");
 
-  /** Time for further schedules, which run only while a required path is missing. */
-  private static final Duration FURTHER_MAX = Duration.ofMinutes(ALL_PATHS ? 60 : 4);
+  /** Number of further schedules, which run only while a required path is missing. */
+  private static final int FURTHER_MAX = ALL_PATHS ? 500 : 20;
 
   private final SpecialPaths paths = SpecialPaths.read();
   private final ProbedClasses classes = new ProbedClasses(paths);
@@ -35,11 +34,11 @@ class ExplorerIT {
         || Boolean.getBoolean("metastore.explorer.instances")) {
       return;
     }
-    long end = System.nanoTime() + FURTHER_MAX.toNanos();
-    for (long seed = 0; !missed().isEmpty() && System.nanoTime() - end < 0; seed++) {
+    for (long seed = 0; !missed().isEmpty() && seed < FURTHER_MAX; seed++) {
       System.out.println("explorer: a further schedule for " + missed());
       Properties one = new Properties(System.getProperties());
       one.setProperty("metastore.seed", String.valueOf(seed));
+      one.setProperty("metastore.explorer.schedules", "1");
       one.setProperty("metastore.explorer.seconds", "0");
       explore(one);
     }

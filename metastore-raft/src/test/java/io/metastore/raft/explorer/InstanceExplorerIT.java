@@ -13,14 +13,12 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 @Tag("faults")
 class InstanceExplorerIT {
-  private static final String SECONDS = "metastore.explorer.seconds";
   private static final String LANES = "metastore.explorer.lanes";
 
   @Test
   void everyInvariantHoldsWhileInstancesComeAndGo() throws Exception {
     Properties settings = new Properties(System.getProperties());
     settings.setProperty("metastore.explorer.instances", "true");
-    settings.setProperty(SECONDS, System.getProperty(SECONDS, "20"));
     // Instances are idle until they have met, so the machine would seem to have room for many.
     settings.setProperty(LANES, System.getProperty(LANES, "3"));
     List<String> reports = new ProbedClasses(SpecialPaths.NONE).explore(settings);

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * The libraries and the server on a JDK for Windows, under Wine. .ci/install-windows installs both.
  */
-@Tag("packages")
+@Tag("release")
 final class WindowsIT {
   private static final Path JAVA =
       BuiltJars.ROOT.resolve("target/windows/Library/lib/jvm/bin/java.exe");

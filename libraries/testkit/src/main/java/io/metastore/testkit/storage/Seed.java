@@ -5,10 +5,8 @@ import java.util.Random;
 /**
  * Source of the seeds of random tests.
  *
- * <p>{@code -Dmetastore.seed=N} sets the seed, to repeat a run. Otherwise each run has a new seed,
- * so that runs on a developer's machine test different cases. Where the environment variable {@code
- * CI} is set, as build services do, each test always has the same seed: there, the same change must
- * always get the same result.
+ * <p>Each test always has the same seed, so that the same code gets the same result on every
+ * machine. {@code -Dmetastore.seed=N} sets another seed, to try other cases or to repeat a run.
  */
 public final class Seed {
   private static final String PROPERTY = "metastore.seed";
@@ -24,10 +22,6 @@ public final class Seed {
 
   /** Returns the seed of a test, from 0 to 2^32 - 1 unless the property sets it. Prints nothing. */
   public static long of(String test) {
-    long defaultSeed =
-        System.getenv("CI") == null
-            ? System.nanoTime() & 0xFFFF_FFFFL
-            : test.hashCode() & 0xFFFF_FFFFL;
-    return Long.getLong(PROPERTY, defaultSeed);
+    return Long.getLong(PROPERTY, test.hashCode() & 0xFFFF_FFFFL);
   }
 }

@@ -26,8 +26,10 @@ jobs:
           persist-credentials: false
       - id: list
         shell: bash
+        env:
+          LEFT_OUT: ${{ github.event_name == 'schedule' && 'release' || 'nightly|release' }}
         run: |
-          names=$(bash .ci/run --list | jq --raw-input --null-input --compact-output '[inputs]')
+          names=$(bash .ci/run --list | grep -vxE "$LEFT_OUT" | jq --raw-input --null-input --compact-output '[inputs]')
           echo "names=$names" >>"$GITHUB_OUTPUT"
 
   ci:
@@ -38,7 +40,7 @@ jobs:
       matrix:
         group: ${{ fromJSON(needs.groups.outputs.names) }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    timeout-minutes: ${{ github.event_name == 'schedule' && 300 || 90 }}
     # The tests compare with Debian's etcd. They also mount disks and start containers, for which they need root.
     container:
       image: debian:12
@@ -77,7 +79,7 @@ jobs:
           key: build-${{ hashFiles('pom.xml', 'tests/compatibility/releases.txt') }}
           restore-keys: build-
       # A container does not get the files of the loop devices that the kernel adds after its start.
-      - if: matrix.group == 'faults' || matrix.group == 'loads'
+      - if: matrix.group == 'faults' || matrix.group == 'loads' || matrix.group == 'nightly'
         run: for n in $(seq 0 31); do [ -e "/dev/loop$n" ] || mknod "/dev/loop$n" b 7 "$n"; done
       # The job of the group essential is the plain run. Each night the random tests get a new seed.
       - run: >-
@@ -131,7 +133,7 @@ jobs:
       - run: packaging/release
       # The group packages does this for x86-64.
       - if: matrix.arch == 'arm64'
-        run: bash .ci/release test "$PWD/target"
+        run: bash .ci/release-files "$PWD/target/release"
       - uses: actions/upload-artifact@v4
         with:
           name: release-${{ matrix.arch }}

@@ -100,7 +100,7 @@
     <nullaway.version>0.14.4</nullaway.version>
     <protobuf.version>4.37.1</protobuf.version>
     <protoc-gen-grpc-java.version>1.86.0</protoc-gen-grpc-java.version>
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
     <shedlock.version>7.12.0</shedlock.version>
     <!-- For a plug-in in a test, whose protobuf differs from the server's. -->
     <plugin-mysql.version>9.4.0</plugin-mysql.version>
@@ -234,7 +234,8 @@
       <dependency>
         <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-metrics-default</artifactId>
-        <version>${ratis.version}</version>
+        <!-- Only tests/ratis-defects uses it, and Maven finds no 3.3.1. -->
+        <version>3.3.0</version>
       </dependency>
       <dependency>
         <!-- Later than the version that Ratis asks for, because its Netty has security fixes. -->

@@ -11,7 +11,6 @@ import io.metastore.raft.log.LogListener;
 import io.metastore.raft.membership.Membership;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
-import io.metastore.raft.ratis.file.LogFiles;
 import io.metastore.raft.snapshot.StoreReplacement;
 import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
@@ -71,16 +70,6 @@ final class NodeLogListener implements LogListener {
         directory.logMark().flush();
       }
     } catch (StorageException e) {
-      failed.accept(e);
-    }
-  }
-
-  @Override
-  public void configurationWritten(long index) {
-    try {
-      LogFiles.requireConfiguration(
-          LogFiles.folder(directory.log(), directory.identity().clusterId()), index);
-    } catch (IOException e) {
       failed.accept(e);
     }
   }

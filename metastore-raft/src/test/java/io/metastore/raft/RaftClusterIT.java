@@ -13,11 +13,14 @@ import io.metastore.core.message.HashKVRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.log.Window;
+import io.metastore.raft.ratis.file.LogFiles;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +52,30 @@ class RaftClusterIT {
       cluster.awaitReady();
       assertEquals(100, keys(cluster.node(leader)).size());
       assertEqualHashes(cluster);
+    }
+  }
+
+  /** Ratis keeps that copy until the first configuration is applied. */
+  @Test
+  void aFounderDoesNotDependOnRatisCopyOfTheFounders() throws Exception {
+    try (TestCluster cluster = new TestCluster(temp, "memory")) {
+      for (String name : List.of("n1", "n2")) {
+        var _ = cluster.reserve(name);
+      }
+      cluster.start("n1");
+      cluster.stop("n1");
+      Path data = cluster.data("n1");
+      Path copy;
+      try (Stream<Path> files = Files.walk(data)) {
+        copy = files.filter(file -> file.endsWith("raft-meta.bootstrap")).findAny().orElseThrow();
+      }
+      assertTrue(LogFiles.isUnused(copy.resolveSibling(".")));
+
+      Files.writeString(copy, "damaged");
+      cluster.start("n1");
+      cluster.start("n2");
+      cluster.awaitReady();
+      assertEquals(2, put(cluster.node("n1"), "k", "v"));
     }
   }
 

@@ -13,12 +13,6 @@ public interface LogListener {
   /** Called before committed entries are applied, with the last of them. It is on the disk. */
   void committed(long index);
 
-  /**
-   * Called when Ratis has written the configuration of an entry to the disk. Ratis only logs a
-   * failed write, so the file may be missing.
-   */
-  void configurationWritten(long index);
-
   /** Called when there is a new leader. */
   void leaderChanged(long leader);
 

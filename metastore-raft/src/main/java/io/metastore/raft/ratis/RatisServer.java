@@ -2,7 +2,6 @@ package io.metastore.raft.ratis;
 
 import io.metastore.core.consensus.Backlog;
 import io.metastore.core.task.ScopeTimer;
-import io.metastore.core.task.TaskScope;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.disk.MemberDisks;
 import io.metastore.raft.incarnation.Incarnation;
@@ -46,7 +45,6 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.ConfigurationChanges;
 import org.apache.ratis.server.impl.PrivateAccess;
-import org.apache.ratis.server.raftlog.segmented.LogWorkers;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.AtomicFileOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -58,8 +56,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Closing twice is harmless, and so is closing a server that was not started.
  */
 public final class RatisServer implements AutoCloseable {
-  private static final Duration WAKE_INTERVAL = Duration.ofMillis(2);
-
   private final NodeOptions options;
   private final DataDirectory.Identity identity;
   private final Path logDirectory;
@@ -358,13 +354,9 @@ public final class RatisServer implements AutoCloseable {
     if (built == null) {
       return;
     }
-    LogWorkers workers = PrivateAccess.logWorkers(built.getRaftLog());
-    try (TaskScope waking = TaskScope.openIndependent(options.member().name())) {
-      waking.forkEvery("wake-log", WAKE_INTERVAL, workers::wake);
-      peers().endTasks();
-      workers.endEviction();
-      built.close();
-    }
+    peers().endTasks();
+    PrivateAccess.logWorkers(built.getRaftLog()).endEviction();
+    built.close();
     built.getRaftServer().close();
   }
 }

@@ -292,7 +292,6 @@ public final class RatisStateMachine extends BaseStateMachine {
       long term, long index, RaftConfigurationProto configuration) {
     // A new leader serves after this call, and its store must then have the earlier terms.
     var _ = awaitStore();
-    listener.configurationWritten(index);
     observer.stateChanged().run();
   }
 

@@ -21,7 +21,6 @@ import io.metastore.raft.ratis.rpc.PeerServer;
 import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.RequestKind;
-import io.metastore.support.TestThread;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -39,9 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -66,7 +63,6 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.impl.PrivateAccess;
 import org.apache.ratis.server.impl.StateMachineUpdater;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.segmented.LogWorkers;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachine;
@@ -462,23 +458,11 @@ public final class LoneFollower implements AutoCloseable {
     executed.complete(null);
     electionGoesOn.complete(null);
     ((PeerServer) server.getServerRpc()).endTasks();
-    LogWorkers workers = PrivateAccess.logWorkers(division().getRaftLog());
-    workers.endEviction();
-    AtomicBoolean closed = new AtomicBoolean();
-    TestThread.start(() -> wakeUntil(closed, workers));
+    PrivateAccess.logWorkers(division().getRaftLog()).endEviction();
     try {
       server.close();
     } finally {
-      closed.set(true);
       stage.close();
-    }
-  }
-
-  /** An idle log notices its close only after a second, unless it is woken during the close. */
-  private static void wakeUntil(AtomicBoolean closed, LogWorkers workers) {
-    while (!closed.get()) {
-      workers.wake();
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
     }
   }
 }

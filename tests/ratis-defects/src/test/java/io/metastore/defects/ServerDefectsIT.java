@@ -1,14 +1,12 @@
 package io.metastore.defects;
 
 import static io.metastore.defects.Messages.append;
-import static io.metastore.defects.Messages.at;
 import static io.metastore.defects.Messages.entry;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Field;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.management.ObjectName;
@@ -75,21 +73,6 @@ class ServerDefectsIT {
         group.settings, SizeInBytes.valueOf(Integer.MAX_VALUE));
     assertTrue(
         group.start("b", "abc").info().isAlive(), "RatisSettings.ANY_SIZE needs another way");
-  }
-
-  /** The log's thread looks for the close only after it has waited a second for a task. */
-  @Test
-  void closingAnIdleLogTakesASecond() throws Exception {
-    Server a = group.start("a", "abc");
-    a.take(append("b", 1, entry(1, 0)));
-    Thread writer = a.threads("SegmentedRaftLogWorker").getFirst();
-    long beforeLastTask = System.nanoTime();
-    a.take(append("b", 1, entry(1, 1)).setPreviousLog(at(1, 0)));
-    Threads.await("the log's thread is idle", () -> Threads.waitsIn(writer, "poll"));
-    a.close();
-
-    Defect.shown(
-        Duration.ofNanos(System.nanoTime() - beforeLastTask).toMillis() >= 1000, "LogWorkers.wake");
   }
 
   @Test

@@ -136,30 +136,21 @@ class SnapshotDefectsIT {
     Defect.shown(!a.info().isAlive(), "SnapshotInstallationHandler's drop of a snapshot");
   }
 
-  /** The leader asks for a snapshot, the follower says that it has one, and so on. */
+  /** The follower may have another entry 0, or none. */
   @Test
-  void aFollowerWhoseSnapshotEndsWhereTheLeadersLogBeginsGetsNoEntries() throws Exception {
+  void aFollowerThatHasNeverAnsweredCountsAsHavingASnapshotOfEntryZero() throws Exception {
     Server a = group.start("a", "abc");
-    a.take(append("c", 1, FOUNDERS, entry(1, 1)));
+    a.take(append("c", 1, FOUNDERS));
     a.leadWith("c");
-    a.store.setSnapshot(TermIndex.valueOf(2, 2));
-    Threads.get(a.log().purge(1));
-    assertEquals(2, a.log().getStartIndex());
-    Store store = new Store();
-    store.setSnapshot(TermIndex.valueOf(1, 1));
-    Server b = group.start("b", voters("abc"), store);
-
-    // These are the steps of an appender that notifies, such as that of Ratis' gRPC transport.
+    a.store.setSnapshot(TermIndex.valueOf(2, 1));
+    Threads.get(a.log().purge(0));
     LogAppender toB = a.peers.appenders.get("b");
-    InstallSnapshotReplyProto reply =
-        b.answer(toB.newInstallSnapshotNotificationRequest(TermIndex.valueOf(2, 2)).toBuilder());
+    assertEquals(1, a.log().getStartIndex());
+    assertEquals(1, toB.getFollower().getNextIndex());
+
     Defect.shown(
-        reply.getResult() == InstallSnapshotResult.ALREADY_INSTALLED,
+        toB.getPrevious(1) == null && toB.shouldNotifyToInstallSnapshot() == null,
         "the exception in SnapshotNotices.due");
-    toB.getFollower().setSnapshotIndex(reply.getSnapshotIndex());
-    toB.getFollower().setAttemptedToInstallSnapshot();
-    Defect.shown(
-        toB.shouldNotifyToInstallSnapshot() != null, "the exception in SnapshotNotices.due");
   }
 
   /** A follower would take it for the leader of that term, and refuse the real one. */

@@ -15,7 +15,7 @@ import org.apache.ratis.server.impl.Candidacy;
 /**
  * Lock that makes the check of a request's term and its execution one step, as Raft requires.
  *
- * <p>Ratis 3.3.0 checks the term of entries under its monitor, leaves it, and appends them later. A
+ * <p>Ratis 3.3.1 checks the term of entries under its monitor, leaves it, and appends them later. A
  * vote for the next term can pass in between. It is given for a log without the entries, which are
  * then confirmed to the old leader, committed, and lost.
  *

@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.UUID;
@@ -56,6 +55,8 @@ public final class LogFiles {
   // Names of Ratis' files.
   static final String META = "raft-meta";
   static final String CONFIGURATION = "raft-meta.conf";
+  // A copy of the founders, which each start deletes unread.
+  private static final String BOOTSTRAP = "raft-meta.bootstrap";
 
   /** File in the folder of a cluster's log that Ratis locks. */
   public static final String RATIS_LOCK = "in_use.lock";
@@ -67,7 +68,15 @@ public final class LogFiles {
   public static final String OWNER_LOCK = "owner.lock";
 
   private static final Set<String> FILES_OF_UNUSED =
-      Set.of(META, META + ".tmp", RATIS_LOCK, OWNER, OWNER + ".tmp", OWNER_LOCK);
+      Set.of(
+          META,
+          META + ".tmp",
+          BOOTSTRAP,
+          BOOTSTRAP + ".tmp",
+          RATIS_LOCK,
+          OWNER,
+          OWNER + ".tmp",
+          OWNER_LOCK);
 
   /** Last segment and its content. */
   private record Last(LogSegmentFile file, LogSegmentFile.Content content) {}
@@ -180,20 +189,6 @@ public final class LogFiles {
     }
     if (SealedFile.read(file).isEmpty()) {
       throw StartException.damaged(file + " is damaged");
-    }
-  }
-
-  /**
-   * Checks that {@code raft-meta.conf} has the configuration of an entry or a later one. The entry
-   * itself may be purged.
-   *
-   * @throws IOException if the file has an older one, or none
-   */
-  public static void requireConfiguration(Path member, long index) throws IOException {
-    Path file = member.resolve(CURRENT).resolve(CONFIGURATION);
-    Optional<byte[]> entry = Files.exists(file) ? SealedFile.read(file) : Optional.empty();
-    if (entry.isEmpty() || LogEntryProto.parseFrom(entry.get()).getIndex() < index) {
-      throw new IOException("the configuration of entry " + index + " was not written to " + file);
     }
   }
 

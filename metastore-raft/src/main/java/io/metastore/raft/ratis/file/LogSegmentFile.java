@@ -20,7 +20,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
 
 /**
- * Segment of the log in a file, as Ratis 3.3.0 writes it ({@code SegmentedRaftLogOutputStream}).
+ * Segment of the log in a file, as Ratis 3.3.1 writes it ({@code SegmentedRaftLogOutputStream}).
  * The file has a header, records, and preallocated zeros. A record is the size of the entry as a
  * varint, the entry, and a CRC-32C over both.
  *

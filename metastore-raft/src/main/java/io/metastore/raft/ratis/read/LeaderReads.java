@@ -24,7 +24,7 @@ import org.apache.ratis.server.RaftServer;
  * <p>A leader may have been deposed without knowing it. So after the read has arrived, a quorum
  * must know of no later term. The leader and the reading member count towards the quorum, and the
  * leader asks other members for the rest. With three members, a follower's read therefore needs no
- * further RPC. Ratis 3.3.0 confirms only once for each commit index, so a partitioned leader would
+ * further RPC. Ratis 3.3.1 confirms only once for each commit index, so a partitioned leader would
  * serve stale reads.
  *
  * <p>Thread-safe; nothing blocks.

@@ -24,7 +24,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 
 /**
  * Entries and heartbeats of a leader, on their way into Ratis. It keeps the requests from Ratis
- * 3.3.0 that it would execute wrongly.
+ * 3.3.1 that it would execute wrongly.
  *
  * <p>The first entries of a leader are written alone. After a conflict, Ratis may report an entry
  * as flushed while later ones wait behind it. Once they are on the disk, the log is <i>matched</i>:

@@ -40,15 +40,13 @@ public final class SnapshotNotices {
 
   /** Returns the first entry of the leader's log, if a notice is due. It stays due until done. */
   public Optional<TermIndex> due() {
-    FollowerInfo follower = sender.getFollower();
-    long next = follower.getNextIndex();
-    // The follower's store ends where the log begins. Ratis would send notices for ever, because
-    // it has no entry before the next one.
-    boolean continues =
-        answered
-            && next == follower.getSnapshotIndex() + 1
-            && next == sender.getRaftLog().getStartIndex();
-    TermIndex first = continues ? null : sender.shouldNotifyToInstallSnapshot();
+    TermIndex first = sender.shouldNotifyToInstallSnapshot();
+    long next = sender.getFollower().getNextIndex();
+    if (first == null && !answered && next > 0 && sender.getPrevious(next) == null) {
+      // Ratis would send entries that the follower cannot compare with its log. It trusts an
+      // outdated answer about the follower's snapshot, and without any assumes one of entry 0.
+      first = sender.getRaftLog().getTermIndex(next);
+    }
     if (first != null) {
       unfinished = first;
     }
@@ -96,8 +94,8 @@ public final class SnapshotNotices {
 
   private void fork(Runnable task) {
     // Another thread, because a notice needs the monitor of Ratis' server, whose owner may be
-    // waiting for this thread to end. A platform thread, because that wait would pin a carrier.
-    peers.heartbeats().forkPlatform("snapshot-notice", task::run);
+    // waiting for this thread to end.
+    peers.heartbeats().fork("snapshot-notice", task::run);
   }
 
   /** Records an answer. Returns false if the follower has a later leader. */

@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.raft.Nodes;
 import io.metastore.raft.ratis.LoneFollower;
-import io.metastore.raft.ratis.file.LogFiles;
 import io.metastore.raft.transport.PeerAddress;
 import io.metastore.raft.transport.RequestKind;
 import io.metastore.testkit.Await;
@@ -29,6 +28,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.server.impl.PrivateAccess;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorageImpl;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -169,7 +169,7 @@ final class InstallationTest {
   }
 
   private void requireStoredConfiguration(long index) throws IOException {
-    LogFiles.requireConfiguration(
-        follower.division().getRaftStorage().getStorageDir().getRoot().toPath(), index);
+    var storage = (RaftStorageImpl) follower.division().getRaftStorage();
+    assertEquals(index, storage.readRaftConfiguration().getLogEntryIndex());
   }
 }

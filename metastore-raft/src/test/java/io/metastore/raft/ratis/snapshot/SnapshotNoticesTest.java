@@ -14,6 +14,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,9 @@ class SnapshotNoticesTest {
 
   /** What Ratis concludes from the follower's next index. */
   private Optional<TermIndex> needed = FIRST;
+
+  /** The follower's next index. The leader has no entry before it. */
+  private long next;
 
   /**
    * A follower that installs a snapshot refuses entries, and names the end of its old log. Ratis
@@ -46,6 +50,24 @@ class SnapshotNoticesTest {
     }
   }
 
+  /** Without a previous entry, only a fresh answer shows that the entries fit the follower. */
+  @Test
+  void aFollowerAtTheStartOfTheLogGetsANoticeUnlessItHasJustAnsweredOne(@TempDir Path temp)
+      throws Exception {
+    needed = Optional.empty();
+    next = 10;
+    try (LoneFollower member = new LoneFollower(temp, false, true)) {
+      PeerServer peers = (PeerServer) member.division().getRaftServer().getServerRpc();
+      SnapshotNotices notices =
+          new SnapshotNotices(stub(LogAppender.class), peers, 1, Nodes.TIMEOUT);
+      assertEquals(FIRST, notices.due());
+      notices.record(reply(InstallSnapshotResult.ALREADY_INSTALLED));
+      assertEquals(Optional.empty(), notices.due());
+      notices.failed();
+      assertEquals(FIRST, notices.due());
+    }
+  }
+
   private static InstallSnapshotReplyProto reply(InstallSnapshotResult result) {
     return InstallSnapshotReplyProto.newBuilder().setResult(result).setSnapshotIndex(12).build();
   }
@@ -60,7 +82,9 @@ class SnapshotNoticesTest {
                 switch (method.getName()) {
                   case "getFollower" -> stub(FollowerInfo.class);
                   case "getLeaderState" -> stub(LeaderState.class);
-                  case "getNextIndex", "getSnapshotIndex" -> 0L;
+                  case "getRaftLog" -> stub(RaftLog.class);
+                  case "getTermIndex" -> FIRST.orElseThrow();
+                  case "getNextIndex" -> next;
                   case "shouldNotifyToInstallSnapshot" -> needed.orElse(null);
                   default -> null;
                 }));

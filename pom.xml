@@ -88,29 +88,32 @@
     <assertj.version>3.27.7</assertj.version>
     <aws-sdk.version>2.61.10</aws-sdk.version>
     <checkstyle.version>14.6.0</checkstyle.version>
+    <!-- Maven finds no jars of 2.6.0 for Linux. -->
     <corretto-crypto.version>2.5.0</corretto-crypto.version>
     <errorprone.version>2.54.0</errorprone.version>
     <htm.version>3.1.1</htm.version>
-    <!-- 10.26.5 to 10.26.9 accept JSON objects as elements. -->
+    <!-- The later WebJars, from 10.26.5 to 10.28.0, accept JSON objects as elements. -->
     <preact.version>10.26.4</preact.version>
     <!-- That of Spring Boot 4. -->
     <jackson-3.version>3.1.8</jackson-3.version>
+    <!-- The last for Spring Boot 3, on which its test runs. -->
     <jasypt-spring-boot.version>4.0.4</jasypt-spring-boot.version>
     <jsr305.version>3.0.2</jsr305.version>
     <nullaway.version>0.14.4</nullaway.version>
     <protobuf.version>4.37.1</protobuf.version>
     <protoc-gen-grpc-java.version>1.86.0</protoc-gen-grpc-java.version>
     <ratis.version>3.3.1</ratis.version>
+    <!-- Maven finds no shedlock-spring 7.13.0, which programs need beside it. -->
     <shedlock.version>7.12.0</shedlock.version>
     <!-- For a plug-in in a test, whose protobuf differs from the server's. -->
-    <plugin-mysql.version>9.4.0</plugin-mysql.version>
-    <plugin-protobuf.version>4.31.1</plugin-protobuf.version>
+    <plugin-mysql.version>26.10.0</plugin-mysql.version>
+    <plugin-protobuf.version>4.36.1</plugin-protobuf.version>
     <plugin-hikari.version>7.1.0</plugin-hikari.version>
     <slf4j.version>2.0.20</slf4j.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
     <!-- Spring Cloud Commons of the release train for each Boot. -->
-    <spring-cloud-boot-3.version>4.3.0</spring-cloud-boot-3.version>
+    <spring-cloud-boot-3.version>4.3.3</spring-cloud-boot-3.version>
     <spring-cloud-boot-4.version>5.1.1</spring-cloud-boot-4.version>
     <vertx.version>5.2.5</vertx.version>
   </properties>
@@ -219,6 +222,7 @@
       <dependency>
         <groupId>io.etcd</groupId>
         <artifactId>jetcd-core</artifactId>
+        <!-- 0.8.8 needs vertx-grpc 4.5.32, which Maven does not find. -->
         <version>0.8.7</version>
       </dependency>
       <dependency>

@@ -28,7 +28,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <metastore.version>0.10.0-SNAPSHOT</metastore.version>
     <boot-3.version>3.5.16</boot-3.version>
-    <boot-4.version>4.2.0</boot-4.version>
+    <boot-4.version>4.2.1</boot-4.version>
+    <!-- A release with long-term support and Netty 4.1, which differs from ours. -->
     <quarkus.version>3.33.2</quarkus.version>
   </properties>
 

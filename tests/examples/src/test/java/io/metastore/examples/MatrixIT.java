@@ -127,7 +127,7 @@ final class MatrixIT {
   void rocksDbOfKafkaStreamsIsNamedAndTheRemedyWorks() throws Exception {
     assertSays(
         java("-cp", path(jars("kafka-streams", ".*")), KAFKA, "rocksdb", "memory"),
-        "refused: .*the program's RocksDB .*/rocksdbjni-9.*engine memory.*",
+        "refused: .*the program's RocksDB .*/rocksdbjni-10.*engine memory.*",
         // SLF4J 1.7 has no keys of its own.
         ".* INFO .* member started name=.* storage=memory.*",
         MEMORY,
@@ -139,7 +139,7 @@ final class MatrixIT {
     String path = path(jars("kafka-streams", OURS), jars("kafka-streams", ".*"));
     assertSays(
         java("-cp", path, PROBE, "rocksdb"),
-        ".* WARN .*hides the program's .*/rocksdbjni-9.*engine memory.*",
+        ".* WARN .*hides the program's .*/rocksdbjni-10.*engine memory.*",
         ROCKSDB);
   }
 

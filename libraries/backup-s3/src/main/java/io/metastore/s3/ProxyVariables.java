@@ -4,7 +4,6 @@ import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URLDecoder;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
@@ -22,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 record ProxyVariables(Map<String, String> environment) {
   private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[.*]|[^:]*):(\\d+)");
   private static final Pattern NETWORK = Pattern.compile("(.*)/(\\d{1,3})");
-  private static final Pattern IPV4 =
-      Pattern.compile("((25[0-5]|(2[0-4]|1\\d|[1-9]?)\\d)(\\.(?!$)|$)){4}");
 
   /** Unlike {@link URI}, it takes a host with an underscore, and a password as it was typed. */
   private static final Pattern PROXY =
@@ -125,13 +122,8 @@ record ProxyVariables(Map<String, String> environment) {
   /** Reads an IP address. A host name gives none, and is not looked up. */
   private static Optional<InetAddress> address(String text) {
     try {
-      if (text.contains(":")) {
-        return Optional.of(InetAddress.getByName(text.startsWith("[") ? text : "[" + text + "]"));
-      }
-      return IPV4.matcher(text).matches()
-          ? Optional.of(InetAddress.getByName(text))
-          : Optional.empty();
-    } catch (UnknownHostException e) {
+      return Optional.of(InetAddress.ofLiteral(text));
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }

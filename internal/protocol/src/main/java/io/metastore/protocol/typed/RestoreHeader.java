@@ -12,22 +12,17 @@ public final class RestoreHeader {
   /** Name of the header, whose value is the revision that is restored. */
   public static final String NAME = "metastore-restore";
 
-  private static final ThreadLocal<String> VALUE = new ThreadLocal<>();
+  private static final ScopedValue<String> VALUE = ScopedValue.newInstance();
 
   private RestoreHeader() {}
 
   /** Runs a restore, whose requests get the header. */
   public static <T> T during(long revision, Supplier<T> restore) {
-    VALUE.set(Long.toString(revision));
-    try {
-      return restore.get();
-    } finally {
-      VALUE.remove();
-    }
+    return ScopedValue.where(VALUE, Long.toString(revision)).call(restore::get);
   }
 
   /** Returns the value for a request of this thread; empty outside a restore. */
   public static Optional<String> value() {
-    return Optional.ofNullable(VALUE.get());
+    return VALUE.isBound() ? Optional.of(VALUE.get()) : Optional.empty();
   }
 }

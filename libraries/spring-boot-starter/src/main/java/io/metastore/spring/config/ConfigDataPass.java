@@ -38,7 +38,7 @@ final class ConfigDataPass {
   static final String FILE_LOCATION = ConfigImport.SCHEME + "file";
 
   /** Boot creates the resolvers itself, and its way to pass them objects differs in Boot 4. */
-  private static final ThreadLocal<@Nullable ConfigDataPass> RUNNING = new ThreadLocal<>();
+  private static final ScopedValue<ConfigDataPass> RUNNING = ScopedValue.newInstance();
 
   private final ApplicationImports imports;
   private final ImportedKeys keys;
@@ -51,7 +51,7 @@ final class ConfigDataPass {
 
   /** Returns the pass of this thread; null while Boot reads the application's files. */
   static @Nullable ConfigDataPass running() {
-    return RUNNING.get();
+    return RUNNING.isBound() ? RUNNING.get() : null;
   }
 
   /**
@@ -65,9 +65,8 @@ final class ConfigDataPass {
     ConfigurableEnvironment own = PassEnvironment.of(context.getEnvironment(), locations);
     List<PropertySource<?>> before = own.getPropertySources().stream().toList();
     ClassLoader loader = ClassUtils.overrideThreadContextClassLoader(context.getClassLoader());
-    RUNNING.set(this);
     try {
-      ConfigDataEnvironmentPostProcessor.applyTo(own);
+      ScopedValue.where(RUNNING, this).run(() -> ConfigDataEnvironmentPostProcessor.applyTo(own));
     } catch (SetupException | MetastoreException e) {
       throw e;
     } catch (ConfigDataException | BindException | IllegalArgumentException e) {
@@ -76,7 +75,6 @@ final class ConfigDataPass {
       // The parser of an imported file may quote that file.
       throw refused("An import in them has failed with " + e.getClass().getName());
     } finally {
-      RUNNING.remove();
       ClassUtils.overrideThreadContextClassLoader(loader);
     }
     requireSameProfiles(own, context.getEnvironment());

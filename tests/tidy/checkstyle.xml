@@ -114,10 +114,10 @@
     <property name="id" value="apply"/>
     <property name="files" value="^(?!.*/io/metastore/core/(apply|auth|compact|count|digest|keyindex|member|mirror|mvcc|mvcc/range|origin|quota|txn)/\w+\.java)"/>
   </module>
-  <!-- A replacement for a class of Ratis' server takes the locks that the server takes. -->
+  <!-- The simulation rewrites only these packages. -->
   <module name="SuppressionSingleFilter">
     <property name="id" value="synchronized"/>
-    <property name="files" value="/org/apache/ratis/server/impl/"/>
+    <property name="files" value="^(?!.*/io/metastore/(api|backup|core|protocol|raft|store|support|testkit)/)"/>
   </module>
   <module name="SuppressionSingleFilter">
     <property name="id" value="ratis"/>

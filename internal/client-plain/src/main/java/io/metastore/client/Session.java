@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +47,7 @@ final class Session {
   private @Nullable MetastoreException setback;
   private long setbackNanos;
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
   // The fields below are written with the lock. The token is null until the first login.
   private volatile @Nullable String token;
   private volatile @Nullable CompletableFuture<String> login;
@@ -92,13 +91,10 @@ final class Session {
 
   /** Makes the next request log in first, because this client has turned authentication on. */
   void authenticationEnabled() {
-    lock.lock();
-    try {
+    synchronized (lock) {
       if (NO_TOKEN.equals(token)) {
         token = null;
       }
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -132,8 +128,7 @@ final class Session {
    */
   CompletableFuture<String> tokenAfter(@Nullable String old) {
     CompletableFuture<String> next = new CompletableFuture<>();
-    lock.lock();
-    try {
+    synchronized (lock) {
       CompletableFuture<String> running = login;
       String known = token;
       if (running != null) {
@@ -143,8 +138,6 @@ final class Session {
         return CompletableFuture.completedFuture(known);
       }
       login = next;
-    } finally {
-      lock.unlock();
     }
     // On the event loop, so that the callbacks of the login run there.
     if (!connection.execute(() -> logIn(next))) {
@@ -252,13 +245,10 @@ final class Session {
   }
 
   private void endLogin(@Nullable String newest, boolean refused) {
-    lock.lock();
-    try {
+    synchronized (lock) {
       token = newest;
       passwordRefused = refused;
       login = null;
-    } finally {
-      lock.unlock();
     }
   }
 }

@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +19,7 @@ public final class ClassStore {
   private final Class<?> owner;
   private final MetastoreTest wanted;
   private final Queue<Runnable> beforeClose = new ConcurrentLinkedQueue<>();
-  private final ReentrantLock opening = new ReentrantLock();
+  private final Object opening = new Object();
   // Written while opening is held.
   private volatile @Nullable TestStore store;
 
@@ -46,8 +45,7 @@ public final class ClassStore {
 
   /** Returns the store, and opens it at the first call. */
   public TestStore store() {
-    opening.lock();
-    try {
+    synchronized (opening) {
       if (store == null) {
         store =
             wanted.tls()
@@ -55,8 +53,6 @@ public final class ClassStore {
                 : TestStore.open(wanted.members(), wanted.storage());
       }
       return store;
-    } finally {
-      opening.unlock();
     }
   }
 

@@ -6,7 +6,6 @@ import io.metastore.api.Bytes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +36,7 @@ final class CallOrder {
     private int count;
   }
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
   // Guarded by lock. The entry of a whole map includes the calls of its keys.
   private final Map<Target, Unfinished> targets = new HashMap<>();
 
@@ -48,8 +47,7 @@ final class CallOrder {
    */
   CompletableFuture<Void> add(Target target, boolean writes, CompletableFuture<Void> ended) {
     Target whole = new Target(target.name(), null);
-    lock.lock();
-    try {
+    synchronized (lock) {
       CompletableFuture<Void> earlier = append(whole, writes, ended);
       Unfinished all = unfinished(whole);
       if (target.key() != null) {
@@ -59,8 +57,6 @@ final class CallOrder {
         all.wholeWrites = all.calls;
       }
       return earlier;
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -82,13 +78,10 @@ final class CallOrder {
   }
 
   private void forget(Target target, Unfinished own) {
-    lock.lock();
-    try {
+    synchronized (lock) {
       if (--own.count == 0) {
         targets.remove(target);
       }
-    } finally {
-      lock.unlock();
     }
   }
 }

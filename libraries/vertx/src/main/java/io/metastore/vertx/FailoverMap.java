@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +39,7 @@ final class FailoverMap extends AbstractMap<String, String> {
   private final String self;
   private final Metastore store;
   private final NodeKeys keys;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
   // Guarded by lock, like the next field. The deployment that has replaced a stopped one.
   private final Map<String, String> successors = new HashMap<>();
   private final Set<String> undeployed = new HashSet<>();
@@ -110,16 +109,13 @@ final class FailoverMap extends AbstractMap<String, String> {
         store.namespace(marks(self)).stream(Range.of(Keys.all()).keysOnly())
             .map(mark -> mark.keyText())
             .toList();
-    lock.lock();
-    try {
+    synchronized (lock) {
       findSuccessors(verticles);
       taken.forEach(this::undeploy);
       verticles.removeIf(
           verticle ->
               successors.containsKey(verticle.getString(ID))
                   || undeployed.contains(verticle.getString(ID)));
-    } finally {
-      lock.unlock();
     }
     return entry.put(VERTICLES, new JsonArray(verticles)).encode();
   }

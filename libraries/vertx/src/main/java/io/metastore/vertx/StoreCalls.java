@@ -20,7 +20,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
 /** Runner of blocking calls for callers that must not block. Thread-safe. */
@@ -35,7 +34,7 @@ final class StoreCalls implements AutoCloseable {
 
   private final Vertx vertx;
   private final CallOrder order = new CallOrder();
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
   // Guarded by lock. By map and key, the batches that have not begun and that no call follows.
   private final Map<String, Map<Bytes, KeyBatch<?>>> open = new HashMap<>();
   private final Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX, true);
@@ -98,8 +97,7 @@ final class StoreCalls implements AutoCloseable {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     KeyBatch<V> batch = new KeyBatch<>(map, key, call);
     CompletableFuture<Void> earlier;
-    lock.lock();
-    try {
+    synchronized (lock) {
       KeyBatch<?> last = open.getOrDefault(name, Map.of()).get(key);
       if (last != null && last.tryAdd(call)) {
         return future;
@@ -108,8 +106,6 @@ final class StoreCalls implements AutoCloseable {
       if (writes) {
         open.computeIfAbsent(name, first -> new HashMap<>()).put(key, batch);
       }
-    } finally {
-      lock.unlock();
     }
     Runnable run =
         () -> {
@@ -130,22 +126,18 @@ final class StoreCalls implements AutoCloseable {
 
   /** Lets no further call join a batch. */
   private void seal(String name, Bytes key, KeyBatch<?> batch) {
-    lock.lock();
-    try {
+    synchronized (lock) {
       Map<Bytes, KeyBatch<?>> ofMap = open.get(name);
       if (ofMap != null && ofMap.remove(key, batch) && ofMap.isEmpty()) {
         open.remove(name);
       }
-    } finally {
-      lock.unlock();
     }
   }
 
   /** Adds a call to the order, and seals the batches in which later calls would overtake it. */
   private CompletableFuture<Void> enqueue(
       CallOrder.Target target, boolean writes, CompletableFuture<Void> ended) {
-    lock.lock();
-    try {
+    synchronized (lock) {
       Map<Bytes, KeyBatch<?>> ofMap = open.get(target.name());
       if (ofMap != null) {
         ofMap.remove(target.key());
@@ -154,8 +146,6 @@ final class StoreCalls implements AutoCloseable {
         }
       }
       return order.add(target, writes, ended);
-    } finally {
-      lock.unlock();
     }
   }
 

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -45,7 +44,7 @@ final class Subscriptions implements PrefixCache.Listener {
   private final NodeKeys own;
   private final Supplier<RegistrationListener> listener;
   // Held while Vert.x gets an update, so that an older list never replaces a newer one.
-  private final ReentrantLock updating = new ReentrantLock();
+  private final Object updating = new Object();
   // This node's local consumers by their addresses, and those that began while the store was full.
   private final Map<String, Set<RegistrationInfo>> locals = new ConcurrentHashMap<>();
 
@@ -177,15 +176,12 @@ final class Subscriptions implements PrefixCache.Listener {
   /** Tells Vert.x the consumers of an address, if Vert.x has asked for them before. */
   private void update(String address) {
     RegistrationListener bus = listener.get();
-    updating.lock();
-    try {
+    synchronized (updating) {
       if (bus.wantsUpdatesFor(address)) {
         bus.registrationsUpdated(
             new RegistrationUpdateEvent(
                 address, withLocals(address, parse(live.entries(prefix(address))))));
       }
-    } finally {
-      updating.unlock();
     }
   }
 

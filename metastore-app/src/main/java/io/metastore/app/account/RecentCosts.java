@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +41,7 @@ final class RecentCosts {
     }
   }
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
   private final int sampleSizeMax;
   private volatile SamplePeriod current; // written under lock
   private SamplePeriod previous; // guarded by lock
@@ -65,22 +64,18 @@ final class RecentCosts {
       return;
     }
     var source = new CostSource(call.account(), call.name(), keys == null ? null : keys.prefix());
-    lock.lock();
-    try {
+    synchronized (lock) {
       advanceTo(now);
       current.requests.offer(source, requests, boost);
       current.bytes.offer(source, bytes, boost);
       current.nanos.offer(source, nanos, boost);
-    } finally {
-      lock.unlock();
     }
   }
 
   /** Returns the kept costs. */
   List<SampledCost> read(long nowNanos) {
     List<SampledCost> all = new ArrayList<>();
-    lock.lock();
-    try {
+    synchronized (lock) {
       advanceTo(nowNanos);
       double perSecond = 1 / Math.max(1, (nowNanos - previous.startNanos) / 1e9);
       for (SamplePeriod period : List.of(previous, current)) {
@@ -88,8 +83,6 @@ final class RecentCosts {
         period.bytes.addTo(all, new CostRates(0, perSecond, 0));
         period.nanos.addTo(all, new CostRates(0, 0, perSecond / 1e6));
       }
-    } finally {
-      lock.unlock();
     }
     return all;
   }

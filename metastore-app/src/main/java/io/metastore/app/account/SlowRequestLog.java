@@ -8,7 +8,6 @@ import io.metastore.tools.terminal.SafeText;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +42,7 @@ public final class SlowRequestLog {
   private final long totalNanosMax;
   private final Executor writer;
   private final Semaphore unwritten = new Semaphore(UNWRITTEN_LINES_MAX);
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
   // Guarded by lock, like the fields below. 0 before the first line.
   private long lastBytes;
   private long lastNanos;
@@ -67,8 +66,7 @@ public final class SlowRequestLog {
   void add(CallMeter call, SlowRequest request, long nowNanos) {
     long bytes = Math.max(SMALL_BYTES, request.requestBytes() + request.responseBytes());
     long leftOut;
-    lock.lock();
-    try {
+    synchronized (lock) {
       boolean due = bytes >= LARGER_FACTOR * lastBytes || nowNanos - lastNanos >= PAUSE_NANOS;
       if (!due || !unwritten.tryAcquire()) {
         suppressed++;
@@ -78,8 +76,6 @@ public final class SlowRequestLog {
       lastNanos = nowNanos;
       leftOut = suppressed;
       suppressed = 0;
-    } finally {
-      lock.unlock();
     }
     LogLine line = line(call, request, leftOut);
     writer.execute(

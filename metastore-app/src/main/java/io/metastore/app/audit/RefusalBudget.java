@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Hourly budget for the lines of requests that had no effect. Anybody who reaches the port can
@@ -47,7 +46,7 @@ final class RefusalBudget {
 
   private record Account(Kind kind, String name) {}
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
   // Both are guarded by lock.
   private final Map<Account, Long> usedBytes = new HashMap<>();
   private long hourBeganNanos;
@@ -66,8 +65,7 @@ final class RefusalBudget {
                 Kind.STRANGERS.of(""),
                 Kind.HOST.of(caller.host()),
                 Kind.CLAIMED_USER.of(caller.user()));
-    lock.lock();
-    try {
+    synchronized (lock) {
       if (nowNanos - hourBeganNanos >= HOUR_NANOS) {
         hourBeganNanos = nowNanos;
         usedBytes.clear();
@@ -81,8 +79,6 @@ final class RefusalBudget {
       }
       accounts.forEach(account -> usedBytes.merge(account, bytes, Long::sum));
       return true;
-    } finally {
-      lock.unlock();
     }
   }
 }

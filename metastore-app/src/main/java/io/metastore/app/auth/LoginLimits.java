@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -76,7 +75,7 @@ public final class LoginLimits {
   private final Supplier<HashFunction> digests = Suppliers.memoize(LoginLimits::keyedHash);
 
   // Makes one step of the last check of a login and its count.
-  private final ReentrantLock counting = new ReentrantLock();
+  private final Object counting = new Object();
   // Each failure moves the time of its subjects ahead by the same share of the window.
   // A time that lies a whole window ahead is at the limit; one in the past means no failures.
   private final LoadingCache<Subject, AtomicLong> failures;
@@ -169,8 +168,7 @@ public final class LoginLimits {
       // A client may have set a hash of any length.
       HashCode stored = digests.get().hashBytes(hash);
       boolean right = !isRepeated(stored) && check.getAsBoolean();
-      counting.lock();
-      try {
+      synchronized (counting) {
         requireBelowLimit();
         if (right) {
           knownPairs.put(pair, true);
@@ -180,8 +178,6 @@ public final class LoginLimits {
           countFailure(stored);
         }
         return right;
-      } finally {
-        counting.unlock();
       }
     }
 

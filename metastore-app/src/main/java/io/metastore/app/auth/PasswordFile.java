@@ -12,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class PasswordFile {
   private final @Nullable Path path;
   private final String mistake;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
   // Written under the lock. Null until the file has been read.
   private volatile byte @Nullable [] content;
 
@@ -80,16 +79,13 @@ public final class PasswordFile {
     if (path == null) {
       throw new StartException(mistake);
     }
-    lock.lock();
-    try {
+    synchronized (lock) {
       if (content == null || isRegular()) {
         try (InputStream in = Files.newInputStream(path)) {
           content = in.readNBytes(PasswordText.BYTES_MAX + 1);
         }
       }
       return new ByteArrayInputStream(content);
-    } finally {
-      lock.unlock();
     }
   }
 

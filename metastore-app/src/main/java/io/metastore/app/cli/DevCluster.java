@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 
 /**
@@ -34,7 +33,7 @@ final class DevCluster {
   private final DevSecurity security;
   private final PrintStream out;
 
-  private final ReentrantLock reports = new ReentrantLock();
+  private final Object reports = new Object();
 
   /** False after the end of the input. Guarded by {@link #reports}, like the next field. */
   private boolean interactive = true;
@@ -122,8 +121,7 @@ final class DevCluster {
   }
 
   private void reportEnd(DevMember member) {
-    reports.lock();
-    try {
+    synchronized (reports) {
       if (interactive) {
         awaitingCommand.add(member);
       }
@@ -136,8 +134,6 @@ final class DevCluster {
                       .collect(Collectors.joining(" "));
       int exitCode = member.exitCode().orElse(0);
       report(member, "ended with exit code " + exitCode + ", see " + member.log() + "; " + restart);
-    } finally {
-      reports.unlock();
     }
   }
 
@@ -156,12 +152,9 @@ final class DevCluster {
 
   /** Corrects what was said about members that have ended: nobody can enter a command any more. */
   private void endCommands() {
-    reports.lock();
-    try {
+    synchronized (reports) {
       interactive = false;
       awaitingCommand.forEach(this::reportEnd);
-    } finally {
-      reports.unlock();
     }
   }
 
@@ -195,11 +188,8 @@ final class DevCluster {
     }
     for (DevMember member : chosen) {
       member.stop(STOP_MAX);
-      reports.lock();
-      try {
+      synchronized (reports) {
         awaitingCommand.remove(member);
-      } finally {
-        reports.unlock();
       }
       member.start();
     }

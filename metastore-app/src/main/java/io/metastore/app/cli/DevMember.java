@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +35,7 @@ final class DevMember {
   private final int clientPort;
   private final DevSecurity security;
   private final List<String> arguments;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
 
   // Written under the lock. Null before the first start and after stop().
   private volatile @Nullable Process process;
@@ -104,8 +103,7 @@ final class DevMember {
     ClosedFolders.create(folder);
     List<String> command = new ArrayList<>(ownCommand());
     command.addAll(arguments);
-    lock.lock();
-    try {
+    synchronized (lock) {
       if (!closed) {
         logBegin = Files.exists(log()) ? Files.size(log()) : 0;
         process =
@@ -114,8 +112,6 @@ final class DevMember {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
                 .start();
       }
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -233,12 +229,9 @@ final class DevMember {
   /** Stops the process. The member can be started again. */
   void stop(Duration timeout) {
     Process stopped;
-    lock.lock();
-    try {
+    synchronized (lock) {
       stopped = process;
       process = null;
-    } finally {
-      lock.unlock();
     }
     if (stopped != null) {
       stopped.destroy();
@@ -248,14 +241,11 @@ final class DevMember {
 
   /** Sends the process a signal to stop. The member cannot be started again. */
   void terminate() {
-    lock.lock();
-    try {
+    synchronized (lock) {
       closed = true;
       if (process != null) {
         process.destroy();
       }
-    } finally {
-      lock.unlock();
     }
   }
 

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** Endpoints {@code /version}, {@code /debug/vars} and {@code /metrics}. */
@@ -30,7 +29,7 @@ public final class InfoEndpoints {
   private static final PrometheusTextFormatWriter WRITER = PrometheusTextFormatWriter.create();
   private final PrometheusRegistry registry;
   private final Executor scraping;
-  private final ReentrantLock oneScrape = new ReentrantLock();
+  private final Object oneScrape = new Object();
 
   /** Result of the scrape that has not begun yet; null if no request waits for one. */
   private final AtomicReference<@Nullable CompletableFuture<HttpReply>> next =
@@ -72,12 +71,9 @@ public final class InfoEndpoints {
   }
 
   private HttpReply scrape() {
-    oneScrape.lock();
-    try {
+    synchronized (oneScrape) {
       next.set(null);
       return new HttpReply(200, WRITER.getContentType(), text(registry), Map.of());
-    } finally {
-      oneScrape.unlock();
     }
   }
 

@@ -11,7 +11,6 @@ import io.metastore.core.reply.ReplyReader;
 import io.netty.channel.ChannelFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,7 +34,7 @@ public final class UnreadResponses {
   // Of streams and of plain HTTP. The replies of calls are first come, first served.
   private final Holdings holdings = new Holdings();
   private final SlowReaders slowReaders = new SlowReaders();
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
   // Guarded by lock, like the fields below.
   private final FairQueue<Paused> paused = new FairQueue<>();
   private boolean waking;
@@ -124,8 +123,7 @@ public final class UnreadResponses {
       if (fits()) {
         return true;
       }
-      lock.lock();
-      try {
+      synchronized (lock) {
         used = true;
         boolean fits = fits();
         if (!fits && waiter == null && !closed) {
@@ -133,8 +131,6 @@ public final class UnreadResponses {
           scheduleCheck();
         }
         return fits;
-      } finally {
-        lock.unlock();
       }
     }
 
@@ -249,8 +245,7 @@ public final class UnreadResponses {
 
   /** Returns the next stream that has room; null if there is none, or another thread wakes them. */
   private @Nullable Paused nextToWake(boolean byThisThread) {
-    lock.lock();
-    try {
+    synchronized (lock) {
       if (waking && !byThisThread) {
         return null;
       }
@@ -261,8 +256,6 @@ public final class UnreadResponses {
       }
       next.item().client().leaveQueue();
       return next.item();
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -276,11 +269,8 @@ public final class UnreadResponses {
   }
 
   private boolean isLacking() {
-    lock.lock();
-    try {
+    synchronized (lock) {
       return checksAfterRefusal > 0 || !paused.isEmpty();
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -305,11 +295,8 @@ public final class UnreadResponses {
   }
 
   private void locked(Runnable step) {
-    lock.lock();
-    try {
+    synchronized (lock) {
       step.run();
-    } finally {
-      lock.unlock();
     }
   }
 }

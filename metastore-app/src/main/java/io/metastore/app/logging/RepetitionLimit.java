@@ -9,7 +9,6 @@ import io.metastore.app.account.SlowRequestLog;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.event.KeyValuePair;
 
 /**
@@ -33,7 +32,7 @@ final class RepetitionLimit extends Filter<ILoggingEvent> {
     private long suppressed;
   }
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
   // Guarded by lock. Bounded by the number of loggers and of messages in MetaStore's sources.
   private final Map<String, Kind> kinds = new HashMap<>();
 
@@ -49,8 +48,7 @@ final class RepetitionLimit extends Filter<ILoggingEvent> {
     String logger = event.getLoggerName();
     String name = Logging.isOurs(logger) ? logger + ' ' + event.getMessage() : logger;
     long suppressed;
-    lock.lock();
-    try {
+    synchronized (lock) {
       Kind kind = kinds.computeIfAbsent(name, unseen -> new Kind());
       long age = event.getTimeStamp() - kind.windowStartMillis;
       // The age is negative if the clock was set back.
@@ -65,8 +63,6 @@ final class RepetitionLimit extends Filter<ILoggingEvent> {
       kind.lines++;
       suppressed = kind.suppressed;
       kind.suppressed = 0;
-    } finally {
-      lock.unlock();
     }
     if (suppressed > 0 && event instanceof LoggingEvent logged) {
       logged.addKeyValuePair(new KeyValuePair("suppressed", suppressed));

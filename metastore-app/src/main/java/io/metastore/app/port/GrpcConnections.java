@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -25,7 +24,7 @@ public final class GrpcConnections {
   /** A client is asked early by up to this part of the age, so that not all move at once. */
   private static final double JITTER = 0.25;
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
   // Guarded by lock: the connections that were not asked, the oldest first.
   private final Set<Entry> staying = new LinkedHashSet<>();
 
@@ -92,11 +91,8 @@ public final class GrpcConnections {
   }
 
   private <T> T locked(Supplier<T> work) {
-    lock.lock();
-    try {
+    synchronized (lock) {
       return work.get();
-    } finally {
-      lock.unlock();
     }
   }
 }

@@ -11,7 +11,6 @@ import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +23,7 @@ final class PulledCall<R> implements ServiceCall.Receiver<R> {
   private final CompletableFuture<Status> closed = new CompletableFuture<>();
   // Set before the request is sent, and therefore before the first response.
   private volatile @Nullable ServiceCall<?, R> call;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
   // Guarded by lock, like the field below.
   private final Queue<R> untaken = new ArrayDeque<>();
   private @Nullable CompletableFuture<R> wanted;
@@ -50,11 +49,8 @@ final class PulledCall<R> implements ServiceCall.Receiver<R> {
   /** Returns the next response. Fails with a {@link MetastoreException} if there is none. */
   CompletableFuture<R> next() {
     CompletableFuture<R> next = new CompletableFuture<>();
-    lock.lock();
-    try {
+    synchronized (lock) {
       wanted = next;
-    } finally {
-      lock.unlock();
     }
     deliver();
     if (!closed.isDone()) {
@@ -69,21 +65,15 @@ final class PulledCall<R> implements ServiceCall.Receiver<R> {
 
   @Override
   public boolean isReady() {
-    lock.lock();
-    try {
+    synchronized (lock) {
       return untaken.isEmpty();
-    } finally {
-      lock.unlock();
     }
   }
 
   @Override
   public void message(R message) {
-    lock.lock();
-    try {
+    synchronized (lock) {
       untaken.add(message);
-    } finally {
-      lock.unlock();
     }
     deliver();
   }
@@ -110,16 +100,13 @@ final class PulledCall<R> implements ServiceCall.Receiver<R> {
   private void deliver() {
     CompletableFuture<R> next;
     R message;
-    lock.lock();
-    try {
+    synchronized (lock) {
       next = wanted;
       if (next == null || (untaken.isEmpty() && !closed.isDone())) {
         return;
       }
       wanted = null;
       message = untaken.poll();
-    } finally {
-      lock.unlock();
     }
     if (message == null) {
       next.completeExceptionally(CallerPort.failure(closed.resultNow()));

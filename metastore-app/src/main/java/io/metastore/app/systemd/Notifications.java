@@ -1,7 +1,6 @@
 package io.metastore.app.systemd;
 
 import java.io.IOException;
-import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +22,7 @@ final class Notifications {
   private static final long EXTENSION_MICROS = 60_000_000;
 
   private final Receiver receiver;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
 
   // All guarded by the lock.
   private String sentStatus = "";
@@ -41,48 +40,36 @@ final class Notifications {
    * @param extend true if the service manager must not give the start up yet
    */
   void starting(String status, boolean extend) {
-    lock.lock();
-    try {
+    synchronized (lock) {
       if (!stopping) {
         send(extend ? "EXTEND_TIMEOUT_USEC=" + EXTENSION_MICROS + "\n" : "", status);
       }
-    } finally {
-      lock.unlock();
     }
   }
 
   /** Reports that the member has been ready, and its status now. */
   void ready(String status) {
-    lock.lock();
-    try {
+    synchronized (lock) {
       if (!stopping) {
         sentReady |= send(sentReady ? "" : "READY=1\n", status);
       }
-    } finally {
-      lock.unlock();
     }
   }
 
   /** Resets the watchdog. */
   void alive() {
-    lock.lock();
-    try {
+    synchronized (lock) {
       send("WATCHDOG=1\n", sentStatus);
-    } finally {
-      lock.unlock();
     }
   }
 
   /** Reports the begin of the stop. */
   void stopping() {
-    lock.lock();
-    try {
+    synchronized (lock) {
       if (!stopping) {
         stopping = true;
         send("STOPPING=1\n", "stopping");
       }
-    } finally {
-      lock.unlock();
     }
   }
 

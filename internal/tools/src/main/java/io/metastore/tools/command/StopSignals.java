@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Receiver of the signals that would end the JVM. Until it is closed, they are queued and interrupt
@@ -43,7 +42,7 @@ final class StopSignals implements AutoCloseable {
   private final Thread owner = Thread.currentThread();
   private final Map<StopSignal, Object> formerHandlers = new EnumMap<>(StopSignal.class);
   private final Queue<StopSignal> received = new ConcurrentLinkedQueue<>();
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
   // Guarded by lock.
   private boolean interrupts = true;
 
@@ -85,14 +84,11 @@ final class StopSignals implements AutoCloseable {
   }
 
   private void receive(StopSignal signal) {
-    lock.lock();
-    try {
+    synchronized (lock) {
       received.add(signal);
       if (interrupts) {
         owner.interrupt();
       }
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -103,12 +99,9 @@ final class StopSignals implements AutoCloseable {
 
   /** Clears the interrupt. Later signals are only queued. */
   void stopInterrupting() {
-    lock.lock();
-    try {
+    synchronized (lock) {
       interrupts = false;
       var _ = Thread.interrupted();
-    } finally {
-      lock.unlock();
     }
   }
 

@@ -19,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.ReentrantLock;
 import javax.net.ssl.SSLSession;
 import org.apache.ratis.grpc.server.ServerProtocol;
 import org.apache.ratis.protocol.RaftPeer;
@@ -46,7 +45,7 @@ final class GrpcChannel implements PeerChannel {
   private final Inbox inbox = new Inbox();
   private final CompletableFuture<Greeting> greeting = new CompletableFuture<>();
   // gRPC's calls are not thread-safe.
-  private final ReentrantLock writing = new ReentrantLock();
+  private final Object writing = new Object();
   // Of the thread that connects.
   private int port;
   private String ip = "";
@@ -164,11 +163,8 @@ final class GrpcChannel implements PeerChannel {
 
   private void exchange(Frame request) {
     byte[] encoded = request.encoded();
-    writing.lock();
-    try {
+    synchronized (writing) {
       calls().exchange().sendMessage(encoded);
-    } finally {
-      writing.unlock();
     }
   }
 

@@ -1,6 +1,5 @@
 package io.metastore.transport.grpc;
 
-import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -17,7 +16,7 @@ final class SerializedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   /** Memory of a waiting answer besides its bytes, and of a whole reply of Ratis. */
   private static final int ANSWER_BYTES = 1 << 10;
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
   // Guarded by lock.
   private boolean closed;
   private long unsentBytes;
@@ -57,13 +56,10 @@ final class SerializedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   }
 
   private void whileOpen(Runnable step) {
-    lock.lock();
-    try {
+    synchronized (lock) {
       if (!closed && !isCancelled()) {
         step.run();
       }
-    } finally {
-      lock.unlock();
     }
   }
 }

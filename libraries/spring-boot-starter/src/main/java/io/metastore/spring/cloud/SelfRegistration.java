@@ -3,7 +3,6 @@ package io.metastore.spring.cloud;
 import io.metastore.spring.store.DiscoveryProperties;
 import io.metastore.spring.store.SetupException;
 import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -35,7 +34,7 @@ final class SelfRegistration
   private final DiscoveryProperties properties;
   private final ApplicationContext context;
   private final boolean portIsFixed;
-  private final ReentrantLock changing = new ReentrantLock();
+  private final Object changing = new Object();
   // All written under changing.
   private volatile boolean running;
   private boolean ready;
@@ -102,8 +101,7 @@ final class SelfRegistration
 
   /** Changes the state, and then registers or removes the instance as the new state demands. */
   private void change(Runnable step) {
-    changing.lock();
-    try {
+    synchronized (changing) {
       boolean wasRunning = running;
       boolean wasOffered = running && ready;
       step.run();
@@ -114,8 +112,6 @@ final class SelfRegistration
       } else if (wasRunning) {
         leave();
       }
-    } finally {
-      changing.unlock();
     }
   }
 

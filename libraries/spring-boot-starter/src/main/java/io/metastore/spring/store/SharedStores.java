@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +21,7 @@ import org.springframework.aop.framework.ProxyFactory;
 final class SharedStores {
   private static final Logger LOG = LoggerFactory.getLogger(SharedStores.class);
 
-  private static final ReentrantLock LOCK = new ReentrantLock();
+  private static final Object LOCK = new Object();
   // Guarded by LOCK, as are the users of each store.
   private static final Map<String, OpenStore> BY_PLACE = new HashMap<>();
 
@@ -36,8 +35,7 @@ final class SharedStores {
     if (place == null) {
       return opener.get();
     }
-    LOCK.lock();
-    try {
+    synchronized (LOCK) {
       OpenStore open =
           BY_PLACE.computeIfAbsent(
               place, absent -> new OpenStore(opener.get(), settings, new HashSet<>()));
@@ -47,8 +45,6 @@ final class SharedStores {
             place);
       }
       return addUser(place, open);
-    } finally {
-      LOCK.unlock();
     }
   }
 
@@ -85,14 +81,11 @@ final class SharedStores {
   }
 
   private static void removeUser(String place, OpenStore open, Object user) {
-    LOCK.lock();
-    try {
+    synchronized (LOCK) {
       if (open.users().remove(user) && open.users().isEmpty()) {
         BY_PLACE.remove(place);
         open.store().close();
       }
-    } finally {
-      LOCK.unlock();
     }
   }
 }

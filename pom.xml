@@ -595,7 +595,8 @@
                 <include>src/*/java/**/*.java</include>
               </includes>
               <googleJavaFormat>
-                <version>1.35.0</version>
+                <!-- Spotless 3.12.0 fails with 1.37.0, and 2.0.0 also wraps lambdas differently. -->
+                <version>1.36.1</version>
               </googleJavaFormat>
               <removeUnusedImports/>
               <formatAnnotations/>

@@ -53,7 +53,6 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-spring</artifactId>
-      <!-- The version that MetaStore's starter is tested with. -->
       <version>7.12.0</version>
     </dependency>
   </dependencies>

@@ -39,6 +39,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,6 +48,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The automatic restore with real members: seals, epochs, and members that outlive most voters. */
@@ -280,6 +283,56 @@ final class SealIT {
     assertAllHave("kept");
     // The last stop needs the archive.
     Files.move(away, archive);
+  }
+
+  @Test
+  void aStopOutlastsFailedUploads() throws Throwable {
+    all.settings = all.settings.withFounders(1);
+    restoreAutomatically();
+    all.start("a");
+    awaitSnapshot();
+    // The next part of the log cannot be collected.
+    Path obstacle = temp.resolve("a/archive-log.part");
+    Await.until("an obstacle", obstacle.toFile()::mkdir);
+    Await.until(
+        "a failed upload",
+        () -> {
+          put("a", "late");
+          return !all.node("a").replication.archiver().orElseThrow().isCopying();
+        });
+
+    assertStopOutlasts(15, () -> Files.delete(obstacle));
+
+    all.start("b");
+    assertAllHave("late");
+  }
+
+  @Test
+  void aStopOutlastsALongElection() throws Throwable {
+    found(3);
+    put("a", "late");
+    Set<Long> ids = ids(all.names());
+    List<RaftNode> nodes = all.names().stream().map(all::node).toList();
+    nodes.forEach(node -> node.ignore(ids));
+    Await.until("no leader", () -> nodes.stream().noneMatch(node -> node.consensus().hasLeader()));
+
+    assertStopOutlasts(8, () -> nodes.forEach(node -> node.ignore(Set.of())));
+
+    all.start("d", "e", "f");
+    assertAllHave("late");
+  }
+
+  /** Stops all instances during a fault, which ends after some seconds. */
+  private void assertStopOutlasts(int seconds, Executable end) throws Throwable {
+    try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+      Future<?> stop = thread.submit(() -> assertDoesNotThrow(() -> all.stop(all.names())));
+      try {
+        assertThrows(TimeoutException.class, () -> stop.get(seconds, TimeUnit.SECONDS));
+      } finally {
+        end.execute();
+      }
+      stop.get();
+    }
   }
 
   private boolean reportsAnObstacle(String name) {

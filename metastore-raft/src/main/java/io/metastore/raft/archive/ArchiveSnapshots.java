@@ -51,7 +51,6 @@ final class ArchiveSnapshots implements SnapshotLayout {
   private final ArchiveAlarm alarm;
 
   private final AtomicBoolean retryWanted = new AtomicBoolean();
-  private volatile boolean saving;
 
   // The series that the last call of folder() has found.
   private @Nullable ArchiveSeries series;
@@ -122,25 +121,13 @@ final class ArchiveSnapshots implements SnapshotLayout {
     }
   }
 
-  /**
-   * Ends the pause after a failed snapshot. Returns true while a snapshot is saved. Thread-safe.
-   */
-  boolean retry() {
+  /** Ends the pause after a failed snapshot. Thread-safe. */
+  void retry() {
     retryWanted.set(true);
-    return saving;
   }
 
   @Override
   public void save(Instant now) throws IOException {
-    saving = true;
-    try {
-      upload(now);
-    } finally {
-      saving = false;
-    }
-  }
-
-  private void upload(Instant now) throws IOException {
     long started = System.nanoTime();
     var snapshots = new SeriesSnapshots(Objects.requireNonNull(series), member.memberId());
     SeriesSnapshots.Sizes sizes;

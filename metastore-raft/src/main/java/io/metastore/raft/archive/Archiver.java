@@ -234,13 +234,9 @@ public final class Archiver {
     }
   }
 
-  /**
-   * Has a failed snapshot tried again at once. Returns true while it is saved, and the log is
-   * archived too. The alarm of the earlier failure then says nothing about this attempt.
-   */
-  public boolean retrySnapshot() {
-    ArchiveSnapshots layout = snapshots;
-    return layout != null && layout.retry() && isCopying();
+  /** Ends the pause after a failed snapshot. */
+  public void retrySnapshot() {
+    Optional.ofNullable(snapshots).ifPresent(ArchiveSnapshots::retry);
   }
 
   /** Returns the name of the series that is written, if a restore would not choose it; else "". */

@@ -45,7 +45,10 @@ public final class Autopilot {
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
   private static final Duration TELLING_MAX = Duration.ofSeconds(3);
 
-  /** A stopping instance waits this many election timeouts for the answer of a leader. */
+  /**
+   * A stopping instance waits this many election timeouts for the answer of a leader. While the
+   * archive may lack writes, it waits for as long as a leader can be elected.
+   */
   private static final int LEADER_WAIT_TIMEOUTS = 5;
 
   private final AutoCluster settings;
@@ -356,21 +359,21 @@ public final class Autopilot {
         letOthersLearn();
         return verdict.get().getUnsaved();
       }
-      answered = verdict.isPresent() ? System.nanoTime() : answered;
       boolean asked = verdict.filter(InstanceState::getSaving).isPresent();
       saving = asked || (saving && !(overdue && verdict.isPresent()));
+      // The stop that has sealed the cluster has reported on the archive.
+      boolean atRisk = saving && !(sealedBefore && isSealed());
+      boolean silent = verdict.isEmpty() && System.nanoTime() - answered > patience;
+      answered = verdict.isPresent() || silent ? System.nanoTime() : answered;
       if (failed.getAsBoolean()
-          || System.nanoTime() - answered > patience
+          || (silent && !(atRisk && departures.mayElect()))
           || (overdue && !saving && (sealer == null || verdict.isPresent()))
           || waited > AutoCluster.SAVE_MAX.plus(AutoCluster.HANDOVER_MAX).toNanos()) {
         LogLine.warn(LOG)
             .addKeyValue("name", own.name())
             .log(
                 "no leader has released this instance, so it stops as a member: keep its disk. To scale down to one instance, first restart all with min-voters=1");
-        // The stop that has sealed the cluster has reported on the archive.
-        return saving && !(sealedBefore && isSealed())
-            ? "no leader has confirmed that it has them"
-            : "";
+        return atRisk ? "no leader has confirmed that it has them" : "";
       }
       TaskScope.pause(LOOK_INTERVAL.toNanos() / 4);
     }

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
@@ -26,8 +27,8 @@ final class Departures {
   private final AutoCluster settings;
   private final PilotedMember own;
   private final ClusterProbe probe;
-  // Belongs to the task. DNS may also lack an address because it is new.
-  private final Set<String> onceListed = new HashSet<>();
+  // DNS may also lack an address because it is new.
+  private final Set<String> onceListed = ConcurrentHashMap.newKeySet();
   private volatile Set<Long> ended = Set.of();
 
   Departures(AutoCluster settings, PilotedMember own, LocalPeer stranger) {
@@ -54,13 +55,26 @@ final class Departures {
         table.stream()
             .filter(one -> !one.getMetastoreReplica() && !active.getOrDefault(one.getID(), true))
             .toList();
+    ended = endedAmong(silent, dropped);
+  }
+
+  /** Returns false if so many voters have ended that the rest can elect no leader. Blocks. */
+  boolean mayElect() throws InterruptedException {
+    List<Member> table = own.membership().table();
+    List<Member> voters = table.stream().filter(one -> !one.getIsLearner()).toList();
+    return 2 * endedAmong(voters, droppedFromDns(table)).size() < voters.size();
+  }
+
+  private Set<Long> endedAmong(List<Member> members, Set<String> dropped)
+      throws InterruptedException {
+    Duration max = own.options().tuning().electionTimeout();
     PeerAnswers<Long> greeted =
         PeerAnswers.gather(
             own.name() + "/departures",
-            silent.stream().map(PeerUrls::address).toList(),
+            members.stream().map(PeerUrls::address).toList(),
             address -> probe.greet(PeerAddress.anyMemberAt(address), max).member());
     Set<Long> found = new HashSet<>();
-    for (Member member : silent) {
+    for (Member member : members) {
       String address = PeerUrls.address(member);
       Long there = greeted.answers().get(address);
       if (there == null
@@ -69,7 +83,7 @@ final class Departures {
         found.add(member.getID());
       }
     }
-    ended = found;
+    return found;
   }
 
   /** An empty answer proves nothing, because DNS itself may fail. */

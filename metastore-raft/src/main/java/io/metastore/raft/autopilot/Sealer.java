@@ -37,8 +37,12 @@ final class Sealer implements EpochRules.Leader {
   private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
   private static final Duration COMMIT_MAX = Duration.ofSeconds(5);
 
-  /** A stop gives up when the archive has failed for so long, and no upload is under way. */
-  private static final Duration FAILURES_MAX = Duration.ofSeconds(10);
+  /**
+   * A stop gives up after so many attempts if it cannot seal, or a restore would take other data.
+   */
+  private static final int FAILURES_MAX = 10;
+
+  private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
 
   /** The rules of a bucket may move old files to cold storage. */
   private static final Duration EPOCH_AGE_MAX = Duration.ofDays(1);
@@ -56,9 +60,9 @@ final class Sealer implements EpochRules.Leader {
   // The fields below belong to the task.
   private long term;
   private long openedNanos;
-  // The last moment without a stop, and the last one at which the archive has worked.
+  // The last moment without a stop.
   private long calmNanos;
-  private long workedNanos;
+  private int failures;
   private @Nullable Epoch sealed;
 
   Sealer(PilotedMember own, ArchiveRecovery archive, Archiver archiver, long cluster) {
@@ -102,7 +106,7 @@ final class Sealer implements EpochRules.Leader {
       sealed = null;
       calmNanos = now;
     }
-    workedNanos = elected || seen.awaitingSeal().isEmpty() ? now : workedNanos;
+    failures = elected || seen.awaitingSeal().isEmpty() ? 0 : failures;
     Duration interval = own.views().state().isSealed() ? PAUSE_MAX : archive.interval();
     if (!seen.awaitingSeal().isEmpty()) {
       Release before = release;
@@ -147,6 +151,7 @@ final class Sealer implements EpochRules.Leader {
   /** Returns why the archive lacks writes; empty if it has all, and null if that is still open. */
   private @Nullable String save() throws InterruptedException {
     long waited = System.nanoTime() - calmNanos;
+    boolean late = waited > AutoCluster.SAVE_MAX.toNanos();
     try {
       Epoch needs = sealed == null ? rules.seal(this) : sealed;
       sealed = needs;
@@ -161,16 +166,13 @@ final class Sealer implements EpochRules.Leader {
         return "";
       }
       archiver.requireWorking();
-      workedNanos = System.nanoTime();
-      return waited > AutoCluster.SAVE_MAX.toNanos() ? "the upload takes too long" : null;
+      return late ? "the upload takes too long" : null;
     } catch (IOException e) {
-      TaskScope.pause(PAUSE_MIN.toNanos());
-      if (archiver.retrySnapshot() && waited <= AutoCluster.SAVE_MAX.toNanos()) {
-        return null;
-      }
-      return System.nanoTime() - workedNanos > FAILURES_MAX.toNanos()
-          ? FileErrors.describe(e)
-          : null;
+      archiver.retrySnapshot();
+      TaskScope.pause(PAUSE_AFTER_FAILURE.toNanos());
+      // Failed uploads do not count, because the next one may save the writes.
+      failures = sealed == null || !archiver.unchosenSeries().isEmpty() ? failures + 1 : 0;
+      return late || failures >= FAILURES_MAX ? FileErrors.describe(e) : null;
     }
   }
 

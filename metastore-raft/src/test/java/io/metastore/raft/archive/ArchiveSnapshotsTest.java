@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.backup.BackupPlan;
-import io.metastore.api.destination.BackupTarget;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.backup.archive.ArchiveChoice;
 import io.metastore.backup.archive.ArchiveSeries;
@@ -27,21 +26,17 @@ import io.metastore.raft.Nodes;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.testkit.Await;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -113,49 +108,15 @@ final class ArchiveSnapshotsTest {
   }
 
   @Test
-  void aFailedSnapshotIsRetriedOnDemandAndCountsAsUnderWayDuringItsUpload() throws IOException {
-    List<Boolean> underWay = new ArrayList<>();
-    AtomicReference<ArchiveSnapshots> own = new AtomicReference<>();
-    Location watched =
-        new Location(
-            new Watched(Location.of(archive).target(), () -> underWay.add(own.get().retry())), "");
-    String name = series(1, 1).name();
-    ArchiveSnapshots layout = layout(new ArchiveSeries(watched.resolve(name), name, 1));
-    own.set(layout);
+  void aFailedSnapshotIsRetriedOnDemand() throws IOException {
+    ArchiveSnapshots layout = layout(series(1, 1));
     assertTrue(layout.folder().isPresent());
     layout.failed(new IOException("no answer"), Instant.MAX);
 
     assertFalse(layout.isLost());
-    assertFalse(layout.retry());
+    layout.retry();
     assertTrue(layout.isLost());
     assertFalse(layout.isLost());
-
-    layout.save(Instant.now());
-    assertEquals(Set.of(true), Set.copyOf(underWay));
-    assertFalse(layout.retry());
-  }
-
-  private record Watched(BackupTarget files, Runnable beforeWrite) implements BackupTarget {
-    @Override
-    public List<Entry> list(String folder) throws IOException {
-      return files.list(folder);
-    }
-
-    @Override
-    public InputStream read(String name) throws IOException {
-      return files.read(name);
-    }
-
-    @Override
-    public Upload write(String name) throws IOException {
-      beforeWrite.run();
-      return files.write(name);
-    }
-
-    @Override
-    public void delete(String name) throws IOException {
-      files.delete(name);
-    }
   }
 
   @Test

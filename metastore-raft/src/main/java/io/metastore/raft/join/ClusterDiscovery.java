@@ -31,6 +31,8 @@ public final class ClusterDiscovery {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterDiscovery.class);
   private static final Duration GREETING_MAX = Duration.ofSeconds(3);
   private static final Duration ANSWER_MAX = ClusterProbe.STEP_MAX.multipliedBy(4);
+  private static final String TOO_OLD =
+      "it runs MetaStore 0.9.0, which cannot check the cluster token without being told it; first upgrade a voter that this member lists";
 
   private final NodeOptions options;
   private final ClusterProbe probe;
@@ -123,6 +125,12 @@ public final class ClusterDiscovery {
       if (answer.getMembersCount() > 0) {
         return Optional.of(identityOf(cluster, answer.getMembers(0)));
       }
+      if (answer.getRefusal().equals(EnrolmentSignature.NOT_UNDERSTOOD)) {
+        // A founder of that cluster needs no answer, because it can compute its ids.
+        postponed |= cluster != founder.clusterId();
+        reasons.put(address, TOO_OLD);
+        return Optional.empty();
+      }
       refused |= !answer.getRefusal().isEmpty();
       postponed |= !answer.getObstacle().isEmpty() && !answer.getPartial();
       if (mayFound && answer.getPartial() && cluster != 0 && cluster != founder.clusterId()) {
@@ -149,8 +157,7 @@ public final class ClusterDiscovery {
             .addAllPeerUrls(
                 options.member().advertisePeerUrls().stream().map(URI::toString).toList())
             .build();
-    // The token of a fixed list is no credential.
-    PeerResponse answer = probe.requestJoin(address, node, /* trusted= */ true, ANSWER_MAX);
+    PeerResponse answer = probe.requestJoin(address, node, /* trusted= */ false, ANSWER_MAX);
     // A member that still starts names no versions.
     if (answer.hasSupport()) {
       ClusterVersion.requireRecent("it", answer.getSupport());

@@ -120,7 +120,7 @@ public final class ClusterProbe {
       // With this greeting the member finds the node even before DNS has its name.
       return new ClusterProbe(own.greeting(new Greeting(cluster, id)))
           .requestJoin(
-              address, node.toBuilder().setListener(id).build(), /* trusted= */ true, timeout);
+              address, node.toBuilder().setListener(id).build(), /* trusted= */ false, timeout);
     }
   }
 }

@@ -103,7 +103,7 @@ record WritePath(
     try {
       check.run();
       Requests.checkKeyLengths(proposal, settings.keyBytesMax());
-      if (proposal.getSerializedSize() > settings.requestBytesMax()) {
+      if (countedBytes(proposal) > settings.requestBytesMax()) {
         throw MetastoreException.of(ErrorCode.REQUEST_TOO_LARGE);
       }
       Precheck precheck = new Precheck(reads, proposal);
@@ -120,6 +120,14 @@ record WritePath(
               case Reply.Done done -> complete.apply(responseType.cast(done.response()));
               case Reply.Refused refused -> throw refusal(refused);
             });
+  }
+
+  /** A value that fits a plain put also fits one that keeps the key's lease. */
+  private static int countedBytes(Proposal proposal) {
+    PutRequest put = proposal.getPut();
+    return put.getIgnoreLease()
+        ? countedBytes(proposal.toBuilder().setPut(put.toBuilder().clearIgnoreLease()).build())
+        : proposal.getSerializedSize();
   }
 
   /** Checks and proposes a put, and passes its response through a function. */

@@ -10,7 +10,6 @@ import io.metastore.core.message.Compare.CompareResult;
 import io.metastore.core.message.Compare.CompareTarget;
 import io.metastore.core.message.OverviewRequest;
 import io.metastore.core.message.PutRequest;
-import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.TxnRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -93,26 +92,9 @@ record LeaseKeepingPut(ApiRequest request, PutRequest put, Preconditions conditi
         .call(KVGrpc.getPutMethod(), put.toBuilder().setIgnoreLease(true).build())
         .exceptionallyCompose(
             failure ->
-                failedWithoutLease(failure)
-                    .thenCompose(
-                        plain ->
-                            plain
-                                ? request.call(KVGrpc.getPutMethod(), put)
-                                : CompletableFuture.failedFuture(failure)))
+                ProblemException.has(failure, ErrorCode.KEY_NOT_FOUND)
+                    ? request.call(KVGrpc.getPutMethod(), put)
+                    : CompletableFuture.failedFuture(failure))
         .thenApply(response -> response.getHeader().getRevision());
-  }
-
-  /** Returns true if the put has failed only because it was to keep a lease that the key lacks. */
-  private CompletableFuture<Boolean> failedWithoutLease(Throwable failure) {
-    if (!ProblemException.has(failure, ErrorCode.REQUEST_TOO_LARGE)) {
-      return CompletableFuture.completedFuture(
-          ProblemException.has(failure, ErrorCode.KEY_NOT_FOUND));
-    }
-    // The request to keep a lease is two bytes larger than a plain put.
-    return request
-        .call(KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(put.getKey()).build())
-        .handle(
-            (found, refusal) ->
-                refusal == null && (found.getKvsCount() == 0 || found.getKvs(0).getLease() == 0));
   }
 }

@@ -39,21 +39,30 @@ final class RestLeasesTest {
     }
   }
 
+  private RestServer withSmallRequests() throws Exception {
+    return new RestServer(folder, Map.of("max-request-bytes", List.of("4096")));
+  }
+
+  /** Writes the key {@code a} with the largest value that a plain put takes. Returns its size. */
+  private static int largestValue(RestServer server, String... headers) throws IOException {
+    int size = 4096;
+    while (server.send("PUT", "/kv/a?no_lease", new byte[size], headers).status() == 413) {
+      size--;
+    }
+    return size;
+  }
+
   @Test
   void theLargestValueIsWrittenButTakesNoKeyOffItsLease() throws Exception {
-    try (RestServer server = new RestServer(folder, Map.of("max-request-bytes", List.of("4096")))) {
-      int size = 4096;
-      while (server.send("PUT", "/kv/a?no_lease", new byte[size]).status() == 413) {
-        size--;
-      }
+    try (RestServer server = withSmallRequests()) {
+      int size = largestValue(server);
       assertEquals(204, server.send("PUT", "/kv/a", new byte[size]).status());
       assertEquals(204, server.send("PUT", "/kv/b", new byte[size]).status());
       assertEquals(413, server.send("PUT", "/kv/a", new byte[size + 1]).status());
 
       server.sendText("POST", "/leases", "ttl=3600&id=abc");
       assertEquals("204 abc", put(server, "?lease=abc"));
-      assertEquals(413, server.send("PUT", "/kv/a", new byte[size]).status());
-      assertEquals(204, server.send("PUT", "/kv/a", new byte[size - 2]).status());
+      assertEquals(204, server.send("PUT", "/kv/a", new byte[size]).status());
       assertEquals("abc", server.send("GET", "/kv/a").header("metastore-lease"));
     }
   }
@@ -71,7 +80,7 @@ final class RestLeasesTest {
 
   @Test
   void aUserWhoMayNotReadCreatesAKeyAndKeepsItsLease() throws Exception {
-    try (RestServer server = new RestServer(folder)) {
+    try (RestServer server = withSmallRequests()) {
       for (String user : new String[] {"root", "writer"}) {
         auth(server, "role/add", "{'name':'" + user + "'}");
         auth(server, "user/add", "{'name':'" + user + "','password':'p'}");
@@ -85,8 +94,9 @@ final class RestLeasesTest {
       String[] writer = token(server, "writer");
 
       assertEquals(204, server.sendText("PUT", "/kv/a", "created", writer).status());
+      byte[] largest = new byte[largestValue(server, writer)];
       assertEquals(204, server.sendText("PUT", "/kv/a?lease=abc", "leased", root).status());
-      assertEquals(204, server.sendText("PUT", "/kv/a", "unread", writer).status());
+      assertEquals(204, server.send("PUT", "/kv/a", largest, writer).status());
       assertEquals("abc", server.send("GET", "/kv/a", root).header("metastore-lease"));
     }
   }

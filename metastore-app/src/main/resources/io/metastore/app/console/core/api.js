@@ -171,8 +171,7 @@ export function readKey(key, { revision, signal, known } = {}) {
  * @param {number} expected 0 if the key must not exist
  */
 export async function compareAndSet(key, value, expected) {
-  const lease = expected ? (await readKey(key))?.lease : undefined;
-  await send(address('kv/', key, { lease }), {
+  await send(address('kv/', key), {
     method: 'PUT',
     headers: expected ? { 'if-match': `"${expected}"` } : { 'if-none-match': '*' },
     body: toArray(value),

@@ -99,18 +99,23 @@ record KeyFacade(
   }
 
   CompletableFuture<OpenResponse<TxnResponse>> txn(TxnRequest request, Duration timeout) {
-    Runnable check = () -> TxnRequests.check(request, writes.settings().txnOpsMax());
-    // As in etcd, a transaction with a nested one has the size limit of a write.
-    boolean tooLarge =
-        request.getSerializedSize() > writes.settings().requestBytesMax()
-            && Txns.allOperations(request).stream().anyMatch(RequestOp::hasRequestTxn);
-    if (Txns.isReadOnly(request) && !tooLarge) {
+    Runnable check = () -> check(request);
+    if (Txns.isReadOnly(request)) {
       return read(check, Txns.isSerializable(request), timeout, into -> reads.txn(request, into));
     }
     RequestOp op = RequestOp.newBuilder().setRequestTxn(request).build();
     return WriteCheck.of(List.of(op)).recordsMax() > 0
         ? write(op, check, timeout, ResponseOp::getResponseTxn)
         : writes.txn(check, request, timeout, OpenResponse::of);
+  }
+
+  private void check(TxnRequest request) {
+    TxnRequests.check(request, writes.settings().txnOpsMax());
+    // As in etcd, a transaction with a nested one has the size limit of a write.
+    if (request.getSerializedSize() > writes.settings().requestBytesMax()
+        && Txns.allOperations(request).stream().anyMatch(RequestOp::hasRequestTxn)) {
+      throw MetastoreException.of(ErrorCode.REQUEST_TOO_LARGE);
+    }
   }
 
   private <R extends Message> CompletableFuture<OpenResponse<R>> write(

@@ -101,6 +101,19 @@ final class ReplicatedStoreTest {
   }
 
   @Test
+  @DisplayName("14: a transaction that only reads has the size limit if it is nested")
+  void aTransactionThatOnlyReadsHasTheSizeLimitIfItIsNested() {
+    var large = Ops.txn(Ops.range(range("k".repeat(REQUEST_BYTES_MAX)).setRangeEnd(bytes("z"))));
+    var nested = store.txn(Ops.txn(Ops.nested(large)).build(), TIMEOUT);
+    assertTrue(consensus.barriers.isEmpty(), "a refused request waited for the barrier");
+    assertEquals(ErrorCode.REQUEST_TOO_LARGE, refusal(nested));
+
+    assertFalse(store.txn(large.build(), TIMEOUT).isDone(), "refused without a nested one");
+    assertEquals(1, consensus.barriers.size());
+    assertEquals(List.of(), consensus.proposals);
+  }
+
+  @Test
   @DisplayName("37: a request is too large from one byte over the limit of its log entry")
   void aRequestIsTooLargeFromOneByteOverTheLimit() throws Exception {
     int overhead = Texts.put("k", "x".repeat(50)).getSerializedSize() - 50;

@@ -105,7 +105,7 @@ final class RightsBelowRootTest {
   }
 
   @Test
-  void ourSnapshotsKeepOperationsAndThoseForEtcdLoseThem() throws Exception {
+  void snapshotsOfBothFormatsKeepOperations() throws Exception {
     try (SecuredServer server = new SecuredServer(folder.resolve("first"))) {
       server.addTeam("backup");
       server.root("role grant backup read /a");
@@ -118,11 +118,9 @@ final class RightsBelowRootTest {
             .ok();
       }
     }
-    assertFalse(Files.readString(folder.resolve("etcd.db"), ISO_8859_1).contains("defragment"));
-    String keys = "read\tkey\t/a\t\n";
-    assertEquals(keys, restoredRole("etcd"));
-    assertEquals(
-        keys + "snapshot\toperation\t\t\ndefragment\toperation\t\t\n", restoredRole("metastore"));
+    String rights = "read\tkey\t/a\t\nsnapshot\toperation\t\t\ndefragment\toperation\t\t\n";
+    assertEquals(rights, restoredRole("etcd"));
+    assertEquals(rights, restoredRole("metastore"));
   }
 
   private String restoredRole(String format) throws Exception {

@@ -20,6 +20,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,10 +33,10 @@ final class TaskErrorsIT {
           System.getProperty(
               "metastore.it.only", "(a/|metastore|clients/|leader-monitor|multiThread|ID).*"));
 
-  /** Threads that end by themselves, and the one that runs only when its member stops. */
+  /** Threads that end by themselves, or run only on a slow disk or when their member stops. */
   private static final Pattern BRIEF =
       Pattern.compile(
-          ".*(/action|reply|scan-|list-|-thread|groupManagement|Election|founder|greeting|arrival|admission|shutdown).*");
+          ".*(/action|reply|scan-|list-|disk-(get|drain|probe)|-thread|groupManagement|Election|founder|greeting|arrival|admission|shutdown).*");
 
   private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
   private final Semaphore restarts = new Semaphore(0);
@@ -90,6 +91,7 @@ final class TaskErrorsIT {
   }
 
   @Test
+  @Tag("nightly")
   void eachTaskRunsAgainOrIsReported() throws Exception {
     try (ErrorInjector injector =
         new ErrorInjector(HostProgram.class, "-Djava.io.tmpdir=" + folder)) {

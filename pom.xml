@@ -767,14 +767,15 @@
       <!-- Checks that run nothing: Error Prone, NullAway, format. tests/tidy adds Checkstyle. -->
       <id>lint</id>
       <properties>
+        <!-- A folder of its own: Maven takes what was compiled without these checks for up to date. -->
+        <lint.folder>target/lint</lint.folder>
         <maven.compiler.proc>full</maven.compiler.proc>
         <assembly.skipAssembly>true</assembly.skipAssembly>
         <exec.skip>true</exec.skip>
         <relocation.phase>none</relocation.phase>
       </properties>
       <build>
-        <!-- A folder of its own: Maven takes what was compiled without these checks for up to date. -->
-        <directory>${project.basedir}/target/lint</directory>
+        <directory>${project.basedir}/${lint.folder}</directory>
         <plugins>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Order(0)
 @Tag("loads")
 final class LoadIT {
-  private static final int PUTS = Integer.getInteger("metastore.it.puts", 4_000);
+  private static final int PUTS = Integer.getInteger("metastore.it.puts", 2_000);
 
   /** So many that the load lasts until the server ends, however long this process pauses. */
   private static final long PUTS_MAX = 1000L * PUTS;

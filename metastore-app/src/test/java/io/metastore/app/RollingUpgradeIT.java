@@ -61,6 +61,7 @@ final class RollingUpgradeIT {
   }
 
   @Test
+  @Tag("nightly")
   void clusterThatWasNeverFinalizedRollsToo() throws Exception {
     upgradeFrom(ClusterVersion.V6.number());
   }

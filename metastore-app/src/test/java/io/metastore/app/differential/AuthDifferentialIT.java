@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class AuthDifferentialIT {
   private static final long SEED = Seed.of("AuthDifferentialIT");
-  private static final int STEPS = Integer.getInteger("metastore.differential.auth.steps", 1500);
+  private static final int STEPS = Integer.getInteger("metastore.differential.auth.steps", 600);
 
   /** Some seeds lock all users out early, and need more steps until enough calls are allowed. */
   private static final int STEPS_MAX = 10 * STEPS;

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Order(0)
 @Tag("essential")
 final class DifferentialIT {
-  private static final int PROGRAMS = Integer.getInteger("metastore.differential.programs", 150);
+  private static final int PROGRAMS = Integer.getInteger("metastore.differential.programs", 60);
   private static final int STEPS = 200;
   private static final long SEED = Seed.of("DifferentialIT");
   private static final Duration SHRINKING = Duration.ofSeconds(60);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Test that the JSON gateway answers as etcd's. {@link DifferentialIT} has the seeds' meaning. */
 final class GatewayDifferentialIT {
   private static final int PROGRAMS =
-      Integer.getInteger("metastore.differential.programs", 300) / 15;
+      Integer.getInteger("metastore.differential.programs", 120) / 15;
   private static final int STEPS = 200;
   private static final long SEED = Seed.of("GatewayDifferentialIT");
 

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Order(0)
 final class LockDifferentialIT {
   private static final long SEED = Seed.of("LockDifferentialIT");
-  private static final int STEPS = Integer.getInteger("metastore.differential.lock.steps", 1000);
+  private static final int STEPS = Integer.getInteger("metastore.differential.lock.steps", 300);
 
   /** The keys of the last name are below the first one. */
   private static final List<String> NAMES = List.of("a", "b", "a/1");

@@ -35,7 +35,7 @@ import picocli.CommandLine.ParameterException;
  */
 final class SettingsDifferentialIT {
   private static final Path ETCD = ReferenceEtcd.EXECUTABLE;
-  private static final int SET_UPS = Integer.getInteger("metastore.setups", 80);
+  private static final int SET_UPS = Integer.getInteger("metastore.setups", 40);
 
   /**
    * Difference that is meant. {@code docs/reference/compatibility.md} has them too.

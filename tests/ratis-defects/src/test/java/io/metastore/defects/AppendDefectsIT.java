@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Defects in the way in which a follower takes entries. */
-@Tag("faults")
+@Tag("nightly")
 class AppendDefectsIT {
   @AutoClose private final Group group = new Group();
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Defects of candidates, and of the thread that makes a follower one. */
-@Tag("faults")
+@Tag("nightly")
 class ElectionDefectsIT {
   @AutoClose private final Group group = new Group();
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Defects in the way in which term, vote and log reach the disk. */
-@Tag("faults")
+@Tag("nightly")
 class FileDefectsIT {
   @AutoClose private final Group group = new Group();
 

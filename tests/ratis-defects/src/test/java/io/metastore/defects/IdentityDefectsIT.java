@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Defects by which one member is taken for another one, or for what it was before. */
-@Tag("faults")
+@Tag("nightly")
 class IdentityDefectsIT {
   @AutoClose private final Group group = new Group();
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Defects in changes of the configuration. */
-@Tag("faults")
+@Tag("nightly")
 class MembershipDefectsIT {
   @AutoClose private final Group group = new Group();
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Defects in reads, and in the start and the end of a server. */
-@Tag("faults")
+@Tag("nightly")
 class ServerDefectsIT {
   @AutoClose private final Group group = new Group();
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Defects in the installation of snapshots that a follower fetches by itself. */
-@Tag("faults")
+@Tag("nightly")
 class SnapshotDefectsIT {
   @AutoClose private final Group group = new Group();
 

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.server.impl.Candidacy;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -110,6 +111,23 @@ class PipelineIT {
     // The question for the term may have gone to the silent follower. Entries confirm as well.
     Nodes.get(read);
     assertEquals(7, Nodes.keys(cluster.node("n2")).size(), "commits need no answers");
+  }
+
+  @Test
+  void anAnswerCommitsOnlyTheEntriesOfItsRequest() throws Exception {
+    holdAnswers("n2");
+    holdAnswers("n3");
+    putUntilAt("n3");
+    long answered = end("n1");
+    TestCluster.until("both have the first entry", () -> end("n2") == answered);
+    proxy("n3").setFault(new LinkFault.Silence());
+    putUntilAt("n2");
+    RaftLog log = replication("n1").ratis().division().getRaftLog();
+    TestCluster.until("the leader has written the second", () -> log.getFlushIndex() > answered);
+
+    proxy("n3").setFault(new LinkFault.OneWay(Direction.THERE));
+    Nodes.get(puts.getFirst());
+    assertEquals(end("n3"), log.getLastCommittedIndex());
   }
 
   @Test

@@ -5,13 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import io.metastore.raft.options.NodeOptions;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a member's limit for requests is no limit for the entries of its log. */
 final class RequestLimitIT {
-  private static final String LARGE = "x".repeat(5 << 20);
+  private static final String LARGE = incompressible(5 << 20);
 
   @TempDir Path directory;
 
@@ -40,6 +42,13 @@ final class RequestLimitIT {
       assertHasLargeValue(node);
       assertEquals(List.of("large", "small"), Nodes.keys(node));
     }
+  }
+
+  /** Returns a text that has at least this size when its entry is packed. */
+  private static String incompressible(int bytes) {
+    byte[] random = new byte[bytes];
+    new Random(1).nextBytes(random);
+    return Base64.getEncoder().encodeToString(random);
   }
 
   private static void assertHasLargeValue(Node node) throws Exception {

@@ -9,10 +9,13 @@ import io.metastore.core.auth.Identity;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseKeepAliveRequest;
 import io.metastore.core.message.LeaseKeepAliveResponse;
+import io.metastore.core.message.Member;
+import io.metastore.core.task.TaskScope;
 import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.raft.ratis.RatisMembership;
 import io.metastore.testkit.network.Link;
 import io.metastore.testkit.network.LinkFault;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -22,6 +25,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.IntConsumer;
+import org.apache.ratis.server.impl.PrivateAccess;
+import org.apache.ratis.server.raftlog.segmented.LogWorkers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -132,6 +137,53 @@ final class StalledDiskIT {
         proxy -> proxy.setFault(new LinkFault.Delay(TestCluster.HEARTBEAT.multipliedBy(3))));
     stall(leader.disks.log());
     assertLeaderIsReplaced();
+  }
+
+  /** Keeps the thread of the leader's log from writing until a future completes. */
+  private void holdLogUntil(CompletableFuture<Void> released) throws Exception {
+    LogWorkers workers =
+        PrivateAccess.logWorkers(leader.replication.ratis().division().getRaftLog());
+    Thread test = Thread.currentThread();
+    CompletableFuture<Void> held = new CompletableFuture<>();
+    Runnable hold =
+        () -> {
+          // It runs here if the log's thread has been quicker.
+          if (!Thread.currentThread().equals(test)) {
+            held.complete(null);
+            released.join();
+          }
+        };
+    while (!held.isDone()) {
+      Nodes.get(CompletableFuture.anyOf(held, workers.drained().thenRun(hold)));
+    }
+  }
+
+  @Test
+  void aLeaderThatStallsWhileItChangesTheMembersIsReplaced() throws Exception {
+    start(3);
+    RatisMembership log = new RatisMembership(leader.replication.ratis());
+    long leaving = cluster.node(followers.getFirst()).consensus().memberId();
+    List<Member> staying = log.voters().stream().filter(one -> one.getID() != leaving).toList();
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    try (TaskScope changes = TaskScope.open("changes")) {
+      holdLogUntil(released);
+      changes.fork(
+          "removal",
+          () -> {
+            try {
+              log.change(log.configuration(), staying);
+            } catch (IOException replaced) {
+              // The change ends with the leadership.
+            }
+          });
+      TestCluster.until(
+          "the change has begun",
+          () -> !leader.replication.ratis().configuration().getPreviousPeers().isEmpty());
+      stall(leader.disks.log());
+      assertLeaderIsReplaced();
+    } finally {
+      released.complete(null);
+    }
   }
 
   @Test

@@ -153,7 +153,11 @@ record PowerBackupPhases(PowerCluster cluster) {
 
   private String[] save() {
     return new String[] {
-      "snapshot", "save", disk().inside(FILE).toString(), "--endpoints=" + server().endpoint()
+      "snapshot",
+      "save",
+      disk().inside(FILE).toString(),
+      "--endpoints=" + server().endpoint(),
+      "--command-timeout=300s"
     };
   }
 

@@ -205,7 +205,7 @@ final class PowerCluster implements AutoCloseable {
     return Await.answer("the revision", () -> client(VICTIM).revision().orElseThrow());
   }
 
-  /** Waits for a condition. A timeout is no failed assertion, so it finds no planted bug. */
+  /** Waits for a condition. */
   void await(String what, Callable<Boolean> condition) throws Exception {
     long start = System.nanoTime();
     while (!condition.call()) {

@@ -1,10 +1,7 @@
 package io.metastore.app.cluster;
 
-import io.metastore.testkit.storage.Seed;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
@@ -56,26 +53,5 @@ record PowerCut(
   public String toString() {
     return "%s on %s, journal %s: %s"
         .formatted(phase, fileSystem, commitsJournal ? "kept" : "lost", point);
-  }
-
-  /**
-   * Runs the cuts of a phase for {@code tests/planted-bugs/run}, from its end backwards. Prints the
-   * first finding, and then exits with 1.
-   *
-   * @param arguments a folder for the members, and the phase
-   */
-  public static void main(String[] arguments) throws Exception {
-    PowerPhase phase = PowerPhase.valueOf(arguments[1].toUpperCase(Locale.ROOT));
-    for (String point : phase.points().reversed()) {
-      for (PowerCut cut : at(phase, point, Seed.of("PowerCutsIT"))) {
-        try {
-          cut.run(Files.createTempDirectory(Path.of(arguments[0]), "cut"));
-        } catch (AssertionError finding) {
-          System.out.println("violated: " + finding.getMessage() + " (" + cut + ")");
-          System.exit(1);
-        }
-      }
-    }
-    System.exit(0);
   }
 }

@@ -11,9 +11,6 @@ import io.metastore.app.cluster.TransactionHistory.Told;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.Direction;
 import io.metastore.testkit.network.LinkFault;
-import io.metastore.testkit.storage.Seed;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -213,22 +210,5 @@ final class TransactionSearch {
 
   private static String key(String folder, int id) {
     return folder + (1000 + id);
-  }
-
-  /**
-   * Runs the search for {@code tests/planted-bugs/run}. Prints a finding, and then exits with 1.
-   *
-   * @param arguments a folder for the members
-   */
-  public static void main(String[] arguments) throws Exception {
-    Path folder = Files.createTempDirectory(Path.of(arguments[0]), "cluster");
-    int code = 0;
-    try (ProcessCluster cluster = ProcessCluster.start(folder)) {
-      new TransactionSearch(cluster, Seed.of("SerializabilityIT")).run();
-    } catch (AssertionError finding) {
-      System.out.println("violated: " + finding.getMessage());
-      code = 1;
-    }
-    System.exit(code);
   }
 }

@@ -29,10 +29,6 @@ final class ExtremesIT {
 
   @Test
   void noLegalRequestAndNoRoutineStepTakesAMemberDown(@TempDir Path folder) throws Exception {
-    runRounds(folder);
-  }
-
-  void runRounds(Path folder) throws Exception {
     Duration time = Duration.ofSeconds(Long.getLong(PROPERTY + "seconds", 0));
     int only = Integer.getInteger(PROPERTY + "round", 0);
 

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  *   <li>A cluster without a seal starts during an outage of the archive.
  * </ol>
  */
-public final class Generations {
+final class Generations {
   /** What may go wrong. Each kind includes the earlier ones. */
   enum Trouble {
     SLOW_UPLOADS,
@@ -47,15 +47,6 @@ public final class Generations {
     archive = new ModelArchive(site, site.any(List.of(2, 60)));
     site.archive = archive;
     size = site.settings.voters() + random.nextInt(2);
-  }
-
-  /** Plays histories for {@code tests/planted-bugs}, and prints the first violation. */
-  public static void main(String[] arguments) {
-    try {
-      search(1000);
-    } catch (AssertionError e) {
-      System.out.println(e.getMessage());
-    }
   }
 
   /** Plays so many histories with each kind of trouble. */

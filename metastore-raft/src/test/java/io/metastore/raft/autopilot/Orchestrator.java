@@ -1,7 +1,6 @@
 package io.metastore.raft.autopilot;
 
 import io.metastore.core.message.InstanceState;
-import io.metastore.testkit.storage.Seed;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,7 +40,7 @@ import java.util.stream.Stream;
  *       too late, and never takes a code out again. It deletes all pods before a restore.
  * </ul>
  */
-public final class Orchestrator {
+final class Orchestrator {
   private static final int STEPS = 8;
 
   private final ModelSite site;
@@ -56,15 +55,6 @@ public final class Orchestrator {
     site = new ModelSite(seed, mayShrink);
     random = site.random;
     zones = random.nextBoolean() ? List.of("") : List.of("east", "west", "north");
-  }
-
-  /** Plays schedules for {@code tests/planted-bugs}, and prints the first violation. */
-  public static void main(String[] arguments) {
-    try {
-      Seed.random("OrchestratorTest").longs(1000).forEach(seed -> new Orchestrator(seed).play());
-    } catch (AssertionError e) {
-      System.out.println(e.getMessage());
-    }
   }
 
   void play() {

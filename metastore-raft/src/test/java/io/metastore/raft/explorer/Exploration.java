@@ -16,8 +16,22 @@ import java.util.concurrent.Callable;
 import java.util.function.LongFunction;
 
 /**
- * Schedules with the seeds that have found a bug, and then with consecutive seeds. {@link Explorer}
- * lists the settings. Public for {@link ProbedClasses} only; for one thread.
+ * Schedules with the seeds that have found a bug, and then with consecutive seeds. Public for
+ * {@link ProbedClasses} only; for one thread. The settings:
+ *
+ * <pre>
+ *   metastore.seed                  seed of the first schedule; leaves out the {@link KnownSeeds}
+ *   metastore.explorer.schedules    number of schedules with consecutive seeds; 36, with instances 3
+ *   metastore.explorer.seconds      time until which further schedules begin; 0
+ *   metastore.explorer.lanes        most schedules at a time; six for each processor, at most 24
+ *   metastore.explorer.patience     seconds within which members must catch up; 90
+ *   metastore.explorer.replicas     share of the schedules that have replicas; 0.4
+ *   metastore.explorer.hangs        share of the schedules in which a disk hangs for good; 0.25
+ *   metastore.explorer.instances    true for schedules with automatic membership, and no others
+ *   metastore.explorer.keep-going   true to go on after a violation
+ *   metastore.explorer.traces       folder for the traces of violations; target/explorer
+ *   metastore.explorer.replay       trace whose decisions are repeated until one run fails
+ * </pre>
  */
 public final class Exploration implements Callable<List<String>> {
   private static final String PREFIX = "metastore.explorer.";

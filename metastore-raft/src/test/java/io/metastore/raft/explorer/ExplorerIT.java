@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Runs the {@link Explorer}, and checks that it enters the {@link SpecialPaths}. It is alone in its
- * JVM, because its members elect in milliseconds.
+ * Runs an {@link Exploration}, and checks that it enters the {@link SpecialPaths}. It is alone in
+ * its JVM, because its members elect in milliseconds.
  */
 @Isolated
 @Tag("faults")

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Runs the {@link Explorer} with automatic membership. */
+/** Runs an {@link Exploration} with automatic membership. */
 @Isolated
 @Tag("faults")
 class InstanceExplorerIT {

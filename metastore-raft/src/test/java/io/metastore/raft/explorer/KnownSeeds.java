@@ -3,8 +3,8 @@ package io.metastore.raft.explorer;
 import java.util.List;
 
 /**
- * Seeds whose schedules have found a bug, real or planted. Every build runs them. A change of
- * {@link Plan} gives them other schedules, so run the planted bugs after it.
+ * Seeds whose schedules have found a bug. Every build runs them. A seed repeats a bug only by
+ * chance, and not after a change of {@link Plan}. So prefer a test that sets the order of events.
  */
 final class KnownSeeds {
   static final List<Long> ALL = List.of();

@@ -26,7 +26,7 @@
  * partition may move so that two majorities share one member, which then has a fault. A member may
  * be left behind while the others begin a new term. Most steps wait for a working cluster, because
  * only that has a pipeline and a leader to lose. No schedule is written by hand. {@code
- * tests/planted-bugs/run} tests the aim.
+ * tests/planted-bugs/run --test='metastore-raft ExplorerIT'} tests the aim.
  *
  * <p><b>Replicas.</b> Some schedules have replicas. Their {@link
  * io.metastore.raft.explorer.ReplicaSteps} and their clients come in addition to the others. In an

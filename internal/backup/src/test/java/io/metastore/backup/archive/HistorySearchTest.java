@@ -199,6 +199,27 @@ final class HistorySearchTest {
   }
 
   @Test
+  void aDrillDoesNotTakeOverFromAClusterThatHasWrittenSince() {
+    assertHoldsAfter(
+        "A is founded",
+        "B, a drill, restores revision 3 of A1",
+        "A writes",
+        "B writes",
+        "A writes",
+        "B idles while the others are silent");
+  }
+
+  @Test
+  void anInterruptedPromotionLeavesARefusal() {
+    assertHoldsAfter(
+        "A is founded",
+        "B, a drill, runs on a copy of A without 1 entries (FOLLOWER_FIRST)",
+        "A writes",
+        "C, a drill, restores revision 3 of B3 (FOLLOWER_FIRST)",
+        "B3 is promoted and crashes after write 3");
+  }
+
+  @Test
   @Tag("long")
   void theInvariantsHoldInAllHistoriesOfFourEvents() {
     assertHolds(new HistorySearch().enumerate(3, 4, 1), 40_000);

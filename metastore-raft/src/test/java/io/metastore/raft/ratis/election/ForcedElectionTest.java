@@ -14,6 +14,7 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.impl.Candidacy;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.function.CheckedConsumer;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,16 @@ class ForcedElectionTest {
   @Test
   void anEarlyCandidateRaisesItsTermOnce() throws Exception {
     assertOneTermAfter(member -> Candidacy.stand(member.division(), 0));
+  }
+
+  @Test
+  void anEarlyCandidateWritesItsTermAndItsVote() throws Exception {
+    try (LoneFollower member = new LoneFollower(temp, false, true)) {
+      assertTrue(Candidacy.stand(member.division(), 0));
+      assertEquals(
+          RaftStorageMetadata.valueOf(1, member.division().getId()),
+          member.division().getRaftLog().loadMetadata());
+    }
   }
 
   @Test

@@ -14,9 +14,12 @@ import io.metastore.raft.Nodes;
 import io.metastore.raft.disk.Stalls;
 import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.raft.ratis.LoneFollower;
+import io.metastore.raft.ratis.rpc.PeerServer;
 import io.metastore.raft.transport.RequestKind;
 import io.metastore.testkit.Await;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -26,6 +29,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -106,6 +110,30 @@ final class StalledVoterTest {
     }
     assertEquals(5001, member.division().getRaftLog().getNextIndex());
     assertEquals(AppendResult.SUCCESS, heartbeat(entries(2, 1)).getResult());
+  }
+
+  @Test
+  void aDiskThatSyncsWithinAnElectionTimeoutIsFastEnoughToVote(@TempDir Path folder)
+      throws Exception {
+    InvocationHandler slowly =
+        (_, method, arguments) -> {
+          try {
+            Thread.sleep(600);
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+          return method.invoke(folder, arguments);
+        };
+    Path slow = (Path) Proxy.newProxyInstance(null, new Class<?>[] {Path.class}, slowly);
+    WatchedDisk disk = new WatchedDisk("log", slow);
+    try (LoneFollower voter = new LoneFollower(folder, TimeDuration.ONE_SECOND);
+        TaskScope probes = TaskScope.open("probes")) {
+      probes.fork("log", disk::probeLoop);
+      var detector =
+          new LeaderFailureDetector((PeerServer) voter.division().getRaftServer().getServerRpc());
+      Await.until(
+          "a probe counts", () -> assertDoesNotThrow(() -> detector.syncTime(disk)).isPresent());
+    }
   }
 
   @Test

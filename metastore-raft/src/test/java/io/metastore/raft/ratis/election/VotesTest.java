@@ -16,6 +16,7 @@ import io.metastore.raft.ratis.rpc.PeerServer;
 import io.metastore.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
@@ -23,6 +24,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.TimeDuration;
@@ -72,6 +74,18 @@ class VotesTest {
       assertFalse(vote.get().getServerReply().getSuccess(), "a vote for a log without the entry");
       assertTrue(entries.get().getResult() != AppendResult.INCONSISTENCY);
       assertEquals(TermIndex.valueOf(1, 0), member.division().getRaftLog().getLastEntryTermIndex());
+    }
+  }
+
+  @Test
+  void entriesOfThePresentLeaderKeepVotesOutToo() throws Exception {
+    try (LoneFollower member = new LoneFollower(temp, false, true)) {
+      var _ = Nodes.get(member.append(entries(2, 1, entry(1, 0))));
+      TermLock lock = new TermLock(Duration.ZERO, member.disks);
+      TermLock.Step<Boolean> vote = () -> lock.runExclusive(member.division(), 2, () -> true);
+
+      assertThrows(ServerNotReadyException.class, () -> lock.runAppend(member.division(), 1, vote));
+      assertTrue(vote.run());
     }
   }
 

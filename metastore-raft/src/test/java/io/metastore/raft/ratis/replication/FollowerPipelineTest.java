@@ -142,6 +142,16 @@ class FollowerPipelineTest {
   }
 
   @Test
+  void theNextLeaderCommitsNoEntryThatItHasNotCompared() throws Exception {
+    disk.complete(null);
+    assertEquals(AppendResult.SUCCESS, result(next(1)));
+    // Its own entry 1 may be another one.
+    assertEquals(AppendResult.SUCCESS, result(after(0, entries(3, 2)).setLeaderCommit(1)));
+    TestThreads.await("the first entry is committed", () -> log.getLastCommittedIndex() >= 0);
+    assertEquals(0, log.getLastCommittedIndex());
+  }
+
+  @Test
   void noEntryIsTakenWhileASnapshotIsInstalled() throws Exception {
     InstallSnapshotRequestProto.Builder notice =
         InstallSnapshotRequestProto.newBuilder()

@@ -112,6 +112,20 @@ final class ArchiveHistoriesTest {
   }
 
   @Test
+  void aSideBranchOnACopyDoesNotTakeTheMainLineAfterAGap() throws IOException {
+    ArchivingCluster copy = production.copy();
+    production.run(1, true);
+    copy.begin(2);
+    copy.snapshot();
+    production.run(1, false);
+    assertChosen();
+    copy.purgeLog();
+    copy.begin(1);
+    copy.snapshot();
+    assertRefused();
+  }
+
+  @Test
   void aCopyThatLooksLikeAGapDoesNotReplaceIdleProduction() throws IOException {
     ArchivingCluster copy = production.copy();
     copy.begin(2);

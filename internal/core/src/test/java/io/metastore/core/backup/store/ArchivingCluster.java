@@ -173,6 +173,11 @@ final class ArchivingCluster {
     return ArchivedEntry.newBuilder().setIndex(end.getIndex()).setGroup(group).build();
   }
 
+  /** Drops the entries of its log, so that it cannot compare them with the archive. */
+  void purgeLog() {
+    log.clear();
+  }
+
   /** Begins a series without a snapshot, after some entries that the archive lacks. */
   void begin(int gap) throws IOException {
     for (int i = 0; i < gap; i++) {

@@ -246,8 +246,7 @@ final class OutagesIT {
       cluster.launch("n1", SMALL).awaitServing();
       Verdicts verdicts = new Verdicts(cluster.clientPort("n1"), authentication);
 
-      String mixed =
-          verdicts.awaitAgreement(0, "different versions: " + Releases.PREVIOUS, cluster);
+      String mixed = verdicts.awaitAgreement(0, Releases.PREVIOUS + " on n2", cluster);
       verdicts.awaitStatus(cluster.clientPort("n2"), 0, mixed);
 
       cluster.stop("n2");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The adapter is a state machine of Ratis: members work with the updater that Ratis publishes. */
-@Tag("essential")
+@Tag("operations")
 final class PublishedUpdaterIT {
   private static final int PUTS = 40;
 

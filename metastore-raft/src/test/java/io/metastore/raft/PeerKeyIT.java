@@ -60,10 +60,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The key that members prove to each other while their clients need a credential. */
+@Tag("faults")
 final class PeerKeyIT {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 

@@ -13,10 +13,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Handovers for a disk whose writes are slow, but do not stall. */
+@Tag("faults")
 final class SlowDiskIT {
   /** Long enough for the evidence and several questions. */
   private static final Duration AMPLE = Duration.ofSeconds(8);

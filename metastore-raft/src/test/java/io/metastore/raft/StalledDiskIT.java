@@ -28,11 +28,13 @@ import java.util.function.IntConsumer;
 import org.apache.ratis.server.impl.PrivateAccess;
 import org.apache.ratis.server.raftlog.segmented.LogWorkers;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader whose disk stalls, while other voters are missing or stall too. */
 @SuppressWarnings("NullAway.Init") // Each test calls start first.
+@Tag("faults")
 final class StalledDiskIT {
   private static final long LEASE_SECONDS = 600;
 

@@ -29,13 +29,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server keeps nothing of calls that have ended, or whose clients have left. */
-@Tag("essential")
 final class EndedCallsIT {
   private static final int CALLS = 300;
 

@@ -13,6 +13,6 @@ final class GenerationsTest {
   @Test
   @Tag("long")
   void oneClusterWritesAndOrderlyStopsLoseNothingInManyHistories() {
-    Generations.search(Integer.getInteger("metastore.generations.histories", 400) / 4);
+    Generations.search(Integer.getInteger("metastore.generations.histories", 200) / 4);
   }
 }

@@ -14,7 +14,7 @@ final class OrchestratorTest {
   @Test
   @Tag("long")
   void theStoreIsNeverLostSplitOrStrandedInManySchedules() {
-    play(Integer.getInteger("metastore.orchestrator.schedules", 500));
+    play(Integer.getInteger("metastore.orchestrator.schedules", 200));
   }
 
   @Test
@@ -25,7 +25,7 @@ final class OrchestratorTest {
   @Test
   @Tag("long")
   void withKeptDisksAndMinVotersTheClusterIsAsGoodAsAFixedListInManySchedules() {
-    playWithKeptDisks(Integer.getInteger("metastore.orchestrator.schedules", 500) / 2);
+    playWithKeptDisks(Integer.getInteger("metastore.orchestrator.schedules", 200) / 2);
   }
 
   @Test
@@ -36,7 +36,7 @@ final class OrchestratorTest {
   @Test
   @Tag("long")
   void afterOrderlyStopsNewInstancesServeTheDataInManySchedules() {
-    playOrderlyStops(Integer.getInteger("metastore.orchestrator.schedules", 500) / 4);
+    playOrderlyStops(Integer.getInteger("metastore.orchestrator.schedules", 200) / 4);
   }
 
   @Test

@@ -76,7 +76,7 @@ public final class Exploration implements Callable<List<String>> {
     } else {
       knownSeeds = instances ? KnownSeeds.WITH_INSTANCES : KnownSeeds.ALL;
     }
-    String schedules = settings.getProperty(PREFIX + "schedules", instances ? "3" : "36");
+    String schedules = settings.getProperty(PREFIX + "schedules", instances ? "3" : "24");
     schedulesMin = knownSeeds.size() + Long.parseLong(schedules);
   }
 

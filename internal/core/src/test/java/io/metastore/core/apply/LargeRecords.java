@@ -15,6 +15,7 @@ import io.metastore.core.message.RequestOp;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -34,7 +35,14 @@ final class LargeRecords {
   }
 
   private static final int RECORDS = 100;
-  private static final String LARGE = "x".repeat(512 << 10);
+
+  /** Random, because the store packs a value that repeats itself. */
+  private static final String LARGE =
+      new Random(1)
+          .ints(512 << 10, 'A', 'z')
+          .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+          .toString();
+
   private static final long LEASE = 7;
 
   private LargeRecords() {}

@@ -41,7 +41,8 @@ final class FrozenDiskIT {
     processes = ServerProcesses.plan(folder, names);
     disk = LoopDisk.create(processes.folder(FROZEN), "ext4");
     for (Path release : releases.values()) {
-      found(release, List.of("n2", "n3"));
+      // A cluster begins only with all founders. The frozen one then rejoins with an empty disk.
+      found(release, names);
     }
     for (String name : names) {
       clients.put(name, MemberClient.of(processes.clientPort(name)));

@@ -21,7 +21,7 @@ import java.util.function.LongFunction;
  *
  * <pre>
  *   metastore.seed                  seed of the first schedule; leaves out the {@link KnownSeeds}
- *   metastore.explorer.schedules    number of schedules with consecutive seeds; 36, with instances 3
+ *   metastore.explorer.schedules    number of schedules with consecutive seeds; 24, with instances 3
  *   metastore.explorer.seconds      time until which further schedules begin; 0
  *   metastore.explorer.lanes        most schedules at a time; six for each processor, at most 24
  *   metastore.explorer.patience     seconds within which members must catch up; 90

@@ -5,10 +5,11 @@
 #   tests/benchmarks/recipes.sh > table.md
 #
 # Settings from the environment:
+#   LOADS      basic, or queue for a work queue instead, without Hazelcast (basic)
 #   PRODUCTS   the columns (ZooKeeper Hazelcast MetaStore)
 #   ROUNDS     runs of each product; the table has their medians (2)
 #   WARM_UP    seconds of load before the measurement (30)
-#   MEASURED   seconds of each of the four loads (6)
+#   MEASURED   seconds of each load (6)
 #   OPTIONS    file with options for the JVM of each product, such as conf/jvm.options (none)
 #   PORT       first of nine free ports (26710)
 #   LIB        the folder lib of a MetaStore distribution (that of this build)
@@ -23,7 +24,12 @@ refuse() {
   exit 2
 }
 
-read -r -a products <<<"${PRODUCTS:-ZooKeeper Hazelcast MetaStore}"
+case ${LOADS:=basic} in
+  basic) : "${PRODUCTS:=ZooKeeper Hazelcast MetaStore}" ;;
+  queue) : "${PRODUCTS:=ZooKeeper MetaStore}" ;;
+  *) refuse "LOADS must be basic or queue, not '$LOADS'" ;;
+esac
+read -r -a products <<<"$PRODUCTS"
 for product in "${products[@]}"; do
   [[ $product =~ ^(ZooKeeper|Hazelcast|MetaStore)$ ]] || refuse "PRODUCTS has ZooKeeper, Hazelcast or MetaStore, not '$product'"
 done
@@ -56,7 +62,7 @@ for ((round = 1; round <= ROUNDS; round++)); do
   for product in "${products[@]}"; do
     if [[ $product == MetaStore ]]; then jars=$ours; else jars=$peers; fi
     "${tools}java" ${OPTIONS:+"@$OPTIONS"} -Xmx2g --enable-native-access=ALL-UNNAMED -cp "$work/classes:$jars" \
-      recipes.Comparison "$product" "$work/data" "$PORT" "$WARM_UP" "$MEASURED" >"$work/output"
+      recipes.Comparison "$product" "$work/data" "$PORT" "$WARM_UP" "$MEASURED" "$LOADS" >"$work/output"
     rm -rf "$work/data"
     while IFS=$'\t' read -r figure value; do
       record "$product" all "$round" "$figure" "$value"

@@ -1,29 +1,23 @@
 package example;
 
 import io.metastore.api.Codec;
-import io.metastore.api.Election;
 import io.metastore.api.Metastore;
 import io.metastore.api.TypedKeys;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
+import io.metastore.api.WorkQueue;
 import java.util.function.Consumer;
 
-/** Job scheduler with budgets, an elected leader, and workers that may crash. */
+/** Job scheduler with budgets, and workers that may crash. */
 final class Scheduler {
-  private static final String NO_WORKER = "";
-
   private final Metastore store;
   final TypedKeys<Long> budgets; // what each team has left
   private final TypedKeys<Long> receipts; // the cost of each job that was ever accepted
-  private final TypedKeys<String> queue; // the worker of each unfinished job
+  private final WorkQueue<String> jobs;
 
   Scheduler(Metastore store) {
     this.store = store;
     budgets = store.typed("/budgets/", Codec.DECIMAL);
     receipts = store.typed("/receipts/", Codec.DECIMAL);
-    queue = store.typed("/scheduler/queue/", Codec.TEXT);
+    jobs = store.queue("/jobs", Codec.TEXT);
   }
 
   /** Returns false if the team cannot pay. A repeated call for the same job changes nothing. */
@@ -34,51 +28,17 @@ final class Scheduler {
       if (left < cost) return false;
       tx.put(budgets, team, left - cost);
       tx.put(receipts, job, cost);
-      tx.put(queue, job, NO_WORKER);
+      tx.offer(jobs, job);
       return true;
     });
   }
 
-  /** Gives each job a live worker, whenever the jobs or the workers change. */
-  void lead(Election.Leadership term) throws InterruptedException {
-    var changes = new Semaphore(0);
-    try (var jobsAndWorkers = store.cache("/scheduler/")) {
-      jobsAndWorkers.addListener(change -> changes.release());
-      while (true) {
-        changes.acquire();
-        changes.drainPermits();
-        var live = List.copyOf(store.registry("/scheduler/workers").instances().keySet());
-        if (live.isEmpty()) continue;
-        queue.list().forEach((job, worker) -> {
-          if (!live.contains(worker)) assign(term, job, live);
-        });
-      }
-    }
-  }
-
-  private void assign(Election.Leadership term, String job, List<String> live) {
-    String worker = live.get(Math.floorMod(job.hashCode(), live.size()));
-    store.transactWithoutResult(tx -> {
-      tx.require(term.stillLeading());
-      if (tx.get(queue, job).isPresent()) tx.put(queue, job, worker);
-    });
-  }
-
-  /** Runs the jobs of a worker, also those that it had before a restart. */
-  void work(String name, Consumer<String> task) throws InterruptedException {
-    var inbox = new LinkedBlockingQueue<String>();
-    Optional<String> me = Optional.of(name);
-    try (var registration = store.registry("/scheduler/workers").register(name, "");
-        var jobs = queue.cache()) {
-      jobs.addListener(change -> {
-        if (change.value().equals(me)) inbox.add(change.id());
-      });
-      while (true) {
-        String job = inbox.take();
-        if (!queue.get(job).equals(me)) continue; // It is done, or another worker has it now.
-        task.accept(job);
-        queue.delete(job);
-      }
+  /** Waits for a job, and runs it. If this fails, the job returns to the queue. */
+  String runNext(Consumer<String> task) throws InterruptedException {
+    try (WorkQueue.Item<String> job = jobs.take()) {
+      task.accept(job.value());
+      job.acknowledge();
+      return job.value();
     }
   }
 }

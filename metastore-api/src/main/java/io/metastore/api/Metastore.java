@@ -139,7 +139,8 @@ public interface Metastore extends AutoCloseable {
    * anything that the function has read changes before the commit, the function runs again. That
    * includes a key that enters or leaves a listed range. It also runs again after an outage. So the
    * function should have no other effects. It runs on the calling thread. If it throws, nothing is
-   * written, and the caller gets the exception.
+   * written, and the caller gets the exception. If it writes keys of this store without its {@link
+   * Transaction}, that call throws {@link IllegalStateException}.
    *
    * <p>The call gives up at the first conflict or failure after the {@linkplain #withTimeout
    * timeout} of this store.
@@ -147,12 +148,19 @@ public interface Metastore extends AutoCloseable {
    * @return the result of the run whose writes have taken effect, exactly once
    * @throws RefusedException with {@link ErrorCode#CONDITION_FAILED} if a {@linkplain
    *     Transaction#require required} condition does not hold; with {@link ErrorCode#TOO_MANY_OPS}
-   *     or {@link ErrorCode#REQUEST_TOO_LARGE} beyond a limit of the store, which the message names
+   *     or {@link ErrorCode#REQUEST_TOO_LARGE} beyond a limit of the store, which the message
+   *     names; with {@link ErrorCode#CANCELED} if the thread is interrupted before the commit is
+   *     sent
    * @throws UnavailableException if nothing was written, because conflicts or an outage have lasted
    *     for the whole timeout
    * @throws UnknownOutcomeException if the last run has taken effect once or not at all
    */
-  <T> T transact(Function<Transaction, T> function);
+  default <T> T transact(Function<Transaction, T> function) {
+    return transactWithRevision(function).result();
+  }
+
+  /** Like {@link #transact}, with the revision for which a cache can wait. */
+  <T> Committed<T> transactWithRevision(Function<Transaction, T> function);
 
   /** Like {@link #transact}, for a function that has no result. */
   default void transactWithoutResult(Consumer<Transaction> function) {
@@ -169,6 +177,10 @@ public interface Metastore extends AutoCloseable {
    */
   @CheckReturnValue
   <T> TypedKeys<T> typed(String prefix, Codec<T> codec);
+
+  /** Returns the work queue with this name, which must not be empty. */
+  @CheckReturnValue
+  <T> WorkQueue<T> queue(String name, Codec<T> codec);
 
   /**
    * Starts a watch. Wrong options do not throw here; see {@link Watch#outcome()}. Without a start

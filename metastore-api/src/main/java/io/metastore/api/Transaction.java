@@ -12,8 +12,8 @@ import java.util.SortedMap;
  * has returned.
  *
  * <p>Keys are those of the store or namespace whose {@code transact} was called. {@link TypedKeys}
- * keep their own namespace, so one transaction can span several namespaces. Those of another store
- * are refused with {@link IllegalArgumentException}.
+ * and a {@link WorkQueue} keep their own namespace, so one transaction can span several namespaces.
+ * Those of another store are refused with {@link IllegalArgumentException}.
  *
  * <p>Not thread-safe. After the function has ended, each method throws {@link
  * IllegalStateException}. If a read fails, the run writes nothing, even if the function catches the
@@ -68,6 +68,24 @@ public interface Transaction {
 
   /** Deletes a typed value, if it exists. */
   void delete(TypedKeys<?> keys, String id);
+
+  /**
+   * Deletes a range, such as {@code Keys.prefix("/table/")}, without reading it. The deletion
+   * includes the keys that enter the range before the commit. Later puts of this run stay.
+   */
+  void delete(Keys keys);
+
+  /** Deletes all typed values; see {@link #delete(Keys)}. */
+  void deleteAll(TypedKeys<?> keys);
+
+  /** Adds an item to a work queue. */
+  <T> void offer(WorkQueue<T> queue, T value);
+
+  /**
+   * Removes an item from its work queue for good. It is a {@linkplain #require required} condition
+   * that the item has not returned to the queue.
+   */
+  void acknowledge(WorkQueue.Item<?> item);
 
   /**
    * Adds a condition for the commit, such as {@code stillLeading()} of a leadership. The store

@@ -17,9 +17,11 @@ public interface TypedListener<T> {
    * @param id the value's id
    * @param value the new value; empty after a deletion
    * @param revision the revision of the change
+   * @param previous the value before the change; empty if there was none, or if it is compacted or
+   *     cannot be decoded
    * @param <T> type of the values
    */
-  record Change<T>(String id, Optional<T> value, long revision) {}
+  record Change<T>(String id, Optional<T> value, long revision, Optional<T> previous) {}
 
   /** Receives a change. */
   void changed(Change<T> change);

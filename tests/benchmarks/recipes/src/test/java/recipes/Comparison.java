@@ -14,7 +14,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import recipes.Member.Call;
 
-/** Measures puts, locks and a counter on three members of one product, all in this JVM. */
+/**
+ * Measures puts, locks and a counter, or a work queue, on three members of one product, all in this
+ * JVM.
+ */
 final class Comparison {
   private static final int THREADS = 24;
   private static final int LOADS = 4;
@@ -37,7 +40,10 @@ final class Comparison {
     }
   }
 
-  /** The arguments: product, folder, first port, seconds of the warm-up, seconds of each load. */
+  /**
+   * The arguments: product, folder, first port, seconds of the warm-up, seconds of each load, and
+   * {@code basic} or {@code queue}.
+   */
   public static void main(String[] arguments) throws Exception {
     Thread.currentThread()
         .setUncaughtExceptionHandler(
@@ -55,11 +61,19 @@ final class Comparison {
               case "Hazelcast" -> HazelcastMember.start(port);
               default -> MetastoreMember.start(folder, port);
             });
+    boolean queue = arguments[5].equals("queue");
     for (int i = 0; i < WARM_UP_PASSES; i++) {
-      comparison.measure(warmUp.dividedBy(LOADS * WARM_UP_PASSES));
+      comparison.measure(queue, warmUp.dividedBy((queue ? 2L : LOADS) * WARM_UP_PASSES));
     }
-    System.out.print(comparison.measure(Duration.ofSeconds(Long.parseLong(arguments[4]))));
+    System.out.print(comparison.measure(queue, Duration.ofSeconds(Long.parseLong(arguments[4]))));
     System.exit(0);
+  }
+
+  private String measure(boolean queue, Duration time) throws Exception {
+    return queue
+        ? line("items of a queue per s, 1 worker", QueueLoad.rate(members, 1, time))
+            + line("items of a queue per s, 32 workers", QueueLoad.rate(members, 32, time))
+        : measure(time);
   }
 
   /** Runs each load for a time. Returns a line for each figure: its name, a tab and its value. */

@@ -18,4 +18,14 @@ interface Member {
 
   /** Returns the number of a counter. */
   long count(String name) throws Exception;
+
+  /** Returns a call that adds an item to a work queue. */
+  default Call offer(String queue, byte[] value) throws Exception {
+    throw new UnsupportedOperationException("the product has no durable work queue");
+  }
+
+  /** Starts a worker that runs a task for each item, and then removes the item. */
+  default AutoCloseable worker(String queue, Call task) throws Exception {
+    throw new UnsupportedOperationException("the product has no durable work queue");
+  }
 }

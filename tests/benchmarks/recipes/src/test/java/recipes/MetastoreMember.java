@@ -1,8 +1,10 @@
 package recipes;
 
 import io.metastore.api.Bytes;
+import io.metastore.api.Codec;
 import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
+import io.metastore.api.WorkQueue;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Embedded member of MetaStore, on RocksDB. */
 record MetastoreMember(Metastore store) implements Member {
@@ -53,5 +57,37 @@ record MetastoreMember(Metastore store) implements Member {
   @Override
   public long count(String name) {
     return store.counter(name).get();
+  }
+
+  private WorkQueue<byte[]> queue(String name) {
+    return store.queue(name, Codec.of(bytes -> bytes, bytes -> bytes));
+  }
+
+  @Override
+  public Call offer(String queue, byte[] value) {
+    WorkQueue<byte[]> items = queue(queue);
+    return () -> items.offer(value);
+  }
+
+  @Override
+  public AutoCloseable worker(String queue, Call task) {
+    WorkQueue<byte[]> items = queue(queue);
+    AtomicBoolean stopped = new AtomicBoolean();
+    FutureTask<Void> work =
+        new FutureTask<>(
+            () -> {
+              while (!stopped.get()) {
+                try (WorkQueue.Item<byte[]> item = items.take()) {
+                  task.run();
+                  item.acknowledge();
+                }
+              }
+              return null;
+            });
+    Thread.ofPlatform().start(work);
+    return () -> {
+      stopped.set(true);
+      work.get();
+    };
   }
 }

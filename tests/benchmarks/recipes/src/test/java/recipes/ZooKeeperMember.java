@@ -9,6 +9,11 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.atomic.DistributedAtomicLong;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.framework.recipes.queue.DistributedQueue;
+import org.apache.curator.framework.recipes.queue.QueueBuilder;
+import org.apache.curator.framework.recipes.queue.QueueConsumer;
+import org.apache.curator.framework.recipes.queue.QueueSerializer;
+import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.retry.RetryForever;
 import org.apache.curator.test.InstanceSpec;
 import org.apache.curator.test.TestingCluster;
@@ -71,5 +76,50 @@ record ZooKeeperMember(CuratorFramework client) implements Member {
 
   private DistributedAtomicLong counter(String name) {
     return new DistributedAtomicLong(client, name, new RetryForever(1));
+  }
+
+  @Override
+  public Call offer(String queue, byte[] value) throws Exception {
+    DistributedQueue<byte[]> items = start(queue, null);
+    return () -> items.put(value);
+  }
+
+  @Override
+  public AutoCloseable worker(String queue, Call task) throws Exception {
+    return start(
+        queue,
+        new QueueConsumer<>() {
+          @Override
+          public void consumeMessage(byte[] item) throws Exception {
+            task.run();
+          }
+
+          @Override
+          public void stateChanged(CuratorFramework changed, ConnectionState state) {}
+        });
+  }
+
+  /** With a path for locks, an item stays until its consumer has returned. */
+  private DistributedQueue<byte[]> start(String name, QueueConsumer<byte[]> consumer)
+      throws Exception {
+    QueueSerializer<byte[]> unchanged =
+        new QueueSerializer<>() {
+          @Override
+          public byte[] serialize(byte[] item) {
+            return item;
+          }
+
+          @Override
+          public byte[] deserialize(byte[] bytes) {
+            return bytes;
+          }
+        };
+    DistributedQueue<byte[]> queue =
+        QueueBuilder.builder(client, consumer, unchanged, name)
+            .lockPath(name + "-locks")
+            .putInBackground(false)
+            .buildQueue();
+    queue.start();
+    return queue;
   }
 }

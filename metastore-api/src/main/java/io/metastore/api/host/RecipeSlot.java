@@ -23,6 +23,8 @@ public final class RecipeSlot {
   private volatile boolean closing;
   // Written by the thread that stops a framework.
   private volatile Consumer<RenewedLease> resignation = RenewedLease::close;
+  // Written by the thread that starts a framework.
+  private volatile CallObserver observer = new CallObserver() {};
 
   /** Creates an empty slot, with the timer for {@link #delay}. */
   public RecipeSlot(Function<Duration, CompletableFuture<Void>> timer) {
@@ -60,6 +62,16 @@ public final class RecipeSlot {
   /** Gives up the lease of a leader whose callbacks have returned. */
   public void resign(RenewedLease ofLeader) {
     resignation.accept(ofLeader);
+  }
+
+  /** Replaces the meter of the store's transactions, typed keys and work queues. */
+  public void observeBy(CallObserver meter) {
+    observer = meter;
+  }
+
+  /** Returns the meter of the store's transactions, typed keys and work queues. */
+  public CallObserver observer() {
+    return observer;
   }
 
   /** Returns true once the store has begun to close. */

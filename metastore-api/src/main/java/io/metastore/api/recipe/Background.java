@@ -1,5 +1,6 @@
 package io.metastore.api.recipe;
 
+import io.metastore.api.host.FunctionScope;
 import io.metastore.api.host.TaskErrors;
 import java.time.Duration;
 import java.util.Map;
@@ -77,11 +78,18 @@ final class Background {
         });
   }
 
-  /** Runs a clean-up that calls the store, also on an interrupted thread. Keeps the interrupt. */
+  /**
+   * Runs a clean-up that calls the store, also on an interrupted thread or in the function of a
+   * transaction. Keeps the interrupt.
+   */
   static void despiteInterrupt(Runnable cleanUp) {
     boolean interrupted = Thread.interrupted();
     try {
-      cleanUp.run();
+      FunctionScope.outside(
+          () -> {
+            cleanUp.run();
+            return true;
+          });
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();

@@ -2,6 +2,7 @@ package io.metastore.api.recipe;
 
 import io.metastore.api.Bytes;
 import io.metastore.api.Codec;
+import io.metastore.api.Compare;
 import io.metastore.api.KeyValue;
 import io.metastore.api.Keys;
 import io.metastore.api.Lease;
@@ -10,23 +11,28 @@ import io.metastore.api.PrefixCache;
 import io.metastore.api.Put;
 import io.metastore.api.PutResult;
 import io.metastore.api.Range;
+import io.metastore.api.RangeResult;
+import io.metastore.api.Txn;
 import io.metastore.api.TypedCache;
 import io.metastore.api.TypedKeys;
 import io.metastore.api.TypedListener;
 import io.metastore.api.WatchEvent;
 import io.metastore.api.WatchListener;
+import io.metastore.api.WatchOptions;
 import io.metastore.api.WatchOutcome;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.host.Arguments;
 import io.metastore.api.host.LastingLog;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Typed keys over the calls of a store. Thread-safe. */
 record CodedKeys<T>(RecipeHost store, String prefix, Codec<T> codec) implements TypedKeys<T> {
@@ -37,7 +43,11 @@ record CodedKeys<T>(RecipeHost store, String prefix, Codec<T> codec) implements 
 
   /** Selects the keys of all ids. The prefix itself is not among them. */
   Keys all() {
-    Bytes first = Bytes.of(prefix + '\0');
+    return after("");
+  }
+
+  private Keys after(String id) {
+    Bytes first = Bytes.of(prefix + id + '\0');
     return Keys.prefix(prefix) instanceof Keys.Between keys
         ? new Keys.Between(first, keys.to())
         : new Keys.From(first);
@@ -67,36 +77,77 @@ record CodedKeys<T>(RecipeHost store, String prefix, Codec<T> codec) implements 
     return Put.of(key(id), codec.encode(wholeKey(id), value));
   }
 
+  private <R> R observed(String operation, Supplier<R> call) {
+    return store.recipeSlot().observer().observe(operation, call);
+  }
+
+  private Entry<T> entryOf(KeyValue stored) {
+    return new Entry<>(id(stored.key()), decode(stored), stored.modRevision());
+  }
+
   @Override
   public Optional<T> get(String id) {
-    return store.get(key(id)).map(this::decode);
+    return entry(id).map(Entry::value);
+  }
+
+  @Override
+  public Optional<Entry<T>> entry(String id) {
+    return observed("get", () -> store.get(key(id)).map(this::entryOf));
   }
 
   @Override
   public SortedMap<String, T> list() {
-    SortedMap<String, T> values = new TreeMap<>();
-    store.stream(Range.of(all())).forEach(entry -> values.put(id(entry.key()), decode(entry)));
-    return Collections.unmodifiableSortedMap(values);
+    return observed(
+        "range",
+        () -> {
+          SortedMap<String, T> values = new TreeMap<>();
+          store.stream(Range.of(all())).forEach(one -> values.put(id(one.key()), decode(one)));
+          return Collections.unmodifiableSortedMap(values);
+        });
+  }
+
+  @Override
+  public Page<T> page(String after, int sizeMax, long revision) {
+    if (sizeMax < 1 || revision < 0) {
+      throw new IllegalArgumentException(
+          "sizeMax must be positive, and revision not negative: " + sizeMax + ", " + revision);
+    }
+    Range range = Range.of(after(Arguments.present(after, "after"))).limit(sizeMax).at(revision);
+    RangeResult read = observed("range", () -> store.range(range));
+    List<Entry<T>> entries = read.entries().stream().map(this::entryOf).toList();
+    return new Page<>(
+        entries,
+        revision == 0 ? read.revision() : revision,
+        read.more() ? Optional.of(entries.getLast().id()) : Optional.empty());
   }
 
   @Override
   public PutResult put(String id, T value) {
-    return store.put(putOf(id, value));
+    return observed("put", () -> store.put(putOf(id, value)));
   }
 
   @Override
   public PutResult put(String id, T value, Lease lease) {
-    return store.put(putOf(id, value).withLease(lease));
+    return observed("put", () -> store.put(putOf(id, value).withLease(lease)));
   }
 
   @Override
   public PutResult put(String id, T value, Duration ttl) {
-    return store.put(putOf(id, value), ttl);
+    return observed("put", () -> store.put(putOf(id, value), ttl));
+  }
+
+  @Override
+  public boolean putIfUnchanged(String id, T value, long revision) {
+    Put put = putOf(id, value);
+    Txn txn =
+        Txn.when(Compare.modRevision(Keys.one(put.key())).equalTo(revision))
+            .then(revision == 0 ? put : put.keepingLease());
+    return observed("txn", () -> store.txn(txn)).succeeded();
   }
 
   @Override
   public boolean delete(String id) {
-    return store.delete(key(id));
+    return observed("delete", () -> store.delete(key(id)));
   }
 
   @Override
@@ -115,10 +166,10 @@ record CodedKeys<T>(RecipeHost store, String prefix, Codec<T> codec) implements 
   }
 
   @Override
-  public ListeningWatch watch(TypedListener<T> listener) {
+  public ListeningWatch watch(long firstRevision, TypedListener<T> listener) {
     Arguments.present(listener, "listener");
     return store.watch(
-        all(),
+        WatchOptions.of(all()).from(firstRevision).withPrevious(),
         new WatchListener() {
           @Override
           public void changed(WatchEvent event) {
@@ -144,7 +195,16 @@ record CodedKeys<T>(RecipeHost store, String prefix, Codec<T> codec) implements 
       listener.undecodable(id, e);
       return;
     }
-    listener.changed(new TypedListener.Change<>(id, value, event.revision()));
+    listener.changed(new TypedListener.Change<>(id, value, event.revision(), previous(event)));
+  }
+
+  private Optional<T> previous(WatchEvent event) {
+    try {
+      return event.previous().map(this::decode);
+    } catch (RefusedException e) {
+      // The listener must still learn of the change that replaces such a value.
+      return Optional.empty();
+    }
   }
 
   @Override

@@ -42,12 +42,6 @@ final class ContenderQueue {
   private static final Duration TTL = Duration.ofSeconds(60);
 
   /**
-   * Longest hold after which the lease is used again. An operator may revoke the lease of a longer
-   * hold to break the lock, which must not hit a later holder.
-   */
-  private static final Duration BRIEF_HOLD = Duration.ofSeconds(1);
-
-  /**
    * Place at the front of the queue.
    *
    * @param release leaves the queue; may be run again only after it has thrown
@@ -311,7 +305,7 @@ final class ContenderQueue {
     AtomicBoolean keyShown = new AtomicBoolean();
     Runnable release =
         () -> {
-          if (System.nanoTime() - since < BRIEF_HOLD.toNanos() && !keyShown.get()) {
+          if (SpareLeases.isBrief(since) && !keyShown.get()) {
             contender.leaveKeepingLease(true, ttl);
           } else {
             contender.leave(true);

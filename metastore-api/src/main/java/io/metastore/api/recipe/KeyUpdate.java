@@ -27,7 +27,7 @@ final class KeyUpdate {
     Bytes whole = store.wholeKey(key);
     TransactionLoop loop =
         new TransactionLoop(store, Collections.max(List.of(store.timeout(), PATIENCE_MIN)));
-    Bytes value = loop.run(run -> apply(run, whole, change));
+    Bytes value = loop.run("update", run -> apply(run, whole, change));
     KeyValue entry = loop.committed().entry(whole).orElseThrow();
     return new KeyValue(
         key, value, entry.createRevision(), entry.modRevision(), entry.version(), entry.lease());

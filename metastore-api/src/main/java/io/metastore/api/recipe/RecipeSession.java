@@ -3,6 +3,7 @@ package io.metastore.api.recipe;
 import io.metastore.api.Lease;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.host.FunctionScope;
 import io.metastore.api.host.RecipeSlot;
 import io.metastore.api.host.RenewedLease;
 import java.time.Duration;
@@ -29,6 +30,7 @@ final class RecipeSession implements RecipeSlot.Content {
   private final RecipeSlot slot;
   private final SpareLeases spares;
   private final Additions additions;
+  private final WorkQueues workQueues;
   private final QueueViews views = new QueueViews();
   private final KeyTurns turns = new KeyTurns();
   // By the task that wakes a contender. A future completes when that contender has won or has left.
@@ -39,6 +41,7 @@ final class RecipeSession implements RecipeSlot.Content {
     this.slot = slot;
     additions = new Additions(slot);
     spares = new SpareLeases(slot);
+    workQueues = new WorkQueues(slot);
   }
 
   static RecipeSession of(RecipeHost store) {
@@ -51,6 +54,10 @@ final class RecipeSession implements RecipeSlot.Content {
 
   QueueViews views() {
     return views;
+  }
+
+  WorkQueues workQueues() {
+    return workQueues;
   }
 
   KeyTurns turns() {
@@ -67,7 +74,7 @@ final class RecipeSession implements RecipeSlot.Content {
     // Before the wait calls requireOpen(): either that throws, or beforeClose() sees the contender.
     waiters.put(wake, done);
     try {
-      return wait.get();
+      return FunctionScope.outside(wait);
     } finally {
       waiters.remove(wake);
       done.complete(null);

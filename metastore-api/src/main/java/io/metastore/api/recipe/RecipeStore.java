@@ -4,6 +4,7 @@ import io.metastore.api.AsyncMetastore;
 import io.metastore.api.Barrier;
 import io.metastore.api.Bytes;
 import io.metastore.api.Codec;
+import io.metastore.api.Committed;
 import io.metastore.api.Election;
 import io.metastore.api.FairReadWriteLock;
 import io.metastore.api.FairSemaphore;
@@ -20,6 +21,7 @@ import io.metastore.api.Transaction;
 import io.metastore.api.TypedKeys;
 import io.metastore.api.WatchListener;
 import io.metastore.api.WatchOptions;
+import io.metastore.api.WorkQueue;
 import io.metastore.api.host.Arguments;
 import java.time.Duration;
 import java.util.Optional;
@@ -103,12 +105,17 @@ public interface RecipeStore extends RecipeHost {
   }
 
   @Override
-  default <T> T transact(Function<Transaction, T> function) {
+  default <T> Committed<T> transactWithRevision(Function<Transaction, T> function) {
     return ViewTransaction.transact(this, function);
   }
 
   @Override
   default <T> TypedKeys<T> typed(String prefix, Codec<T> codec) {
     return new CodedKeys<>(this, prefix, codec);
+  }
+
+  @Override
+  default <T> WorkQueue<T> queue(String name, Codec<T> codec) {
+    return LeasedWorkQueue.of(this, name, codec);
   }
 }

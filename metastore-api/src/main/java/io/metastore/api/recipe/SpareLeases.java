@@ -23,6 +23,8 @@ final class SpareLeases {
 
   private static final int SIZE_MAX = 256;
 
+  private static final Duration BRIEF_HOLD = Duration.ofSeconds(1);
+
   /**
    * What two calls must have in common to use the same lease, besides the TTL.
    *
@@ -46,6 +48,14 @@ final class SpareLeases {
 
   SpareLeases(RecipeSlot slot) {
     this.slot = slot;
+  }
+
+  /**
+   * Returns true if the lease of a hold that ends now may be used again. An operator may revoke the
+   * lease of a longer hold to break it, which must not hit a later holder.
+   */
+  static boolean isBrief(long heldSinceNanos) {
+    return System.nanoTime() - heldSinceNanos < BRIEF_HOLD.toNanos();
   }
 
   /** Returns false if every lease that is given back is closed. */

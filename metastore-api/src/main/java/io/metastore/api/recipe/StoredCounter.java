@@ -5,6 +5,7 @@ import io.metastore.api.SharedCounter;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.host.Arguments;
+import io.metastore.api.host.FunctionScope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -36,6 +37,8 @@ final class StoredCounter extends SharedCounter implements CounterWriter.Counter
 
   @Override
   public long add(long delta) {
+    // Before the addition shares a write with those of other threads.
+    FunctionScope.refuseWrite(store.recipeSlot());
     return additions.add(this, delta);
   }
 

@@ -5,7 +5,6 @@ import io.metastore.api.Bytes;
 import io.metastore.api.Delete;
 import io.metastore.api.DeleteResult;
 import io.metastore.api.KeyValue;
-import io.metastore.api.Metastore;
 import io.metastore.api.Put;
 import io.metastore.api.PutResult;
 import io.metastore.api.Range;
@@ -14,6 +13,7 @@ import io.metastore.api.Txn;
 import io.metastore.api.TxnResult;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.host.FunctionScope;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,10 +31,10 @@ final class ThreadPerCall implements AsyncMetastore {
   // dependent stage may itself close the store.
   private static final ThreadFactory THREADS = Thread.ofVirtual().name("metastore/call").factory();
 
-  private final Metastore store;
+  private final RecipeHost store;
   private final Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX);
 
-  ThreadPerCall(Metastore store) {
+  ThreadPerCall(RecipeHost store) {
     this.store = store;
   }
 
@@ -47,18 +47,21 @@ final class ThreadPerCall implements AsyncMetastore {
   @Override
   public CompletableFuture<PutResult> put(Put put) {
     Objects.requireNonNull(put, "put");
+    FunctionScope.refuseWrite(store.recipeSlot());
     return start(() -> store.put(put));
   }
 
   @Override
   public CompletableFuture<DeleteResult> delete(Delete delete) {
     Objects.requireNonNull(delete, "delete");
+    FunctionScope.refuseWrite(store.recipeSlot());
     return start(() -> store.delete(delete));
   }
 
   @Override
   public CompletableFuture<TxnResult> txn(Txn txn) {
     Objects.requireNonNull(txn, "txn");
+    FunctionScope.refuseWrite(store.recipeSlot(), txn);
     return start(() -> store.txn(txn));
   }
 
@@ -71,6 +74,7 @@ final class ThreadPerCall implements AsyncMetastore {
   @Override
   public CompletableFuture<Boolean> delete(Bytes key) {
     Objects.requireNonNull(key, "key");
+    FunctionScope.refuseWrite(store.recipeSlot());
     return start(() -> store.delete(key));
   }
 

@@ -2,7 +2,6 @@ package io.metastore.api.recipe;
 
 import io.metastore.api.Bytes;
 import io.metastore.api.Compare;
-import io.metastore.api.Delete;
 import io.metastore.api.KeyValue;
 import io.metastore.api.Metastore;
 import io.metastore.api.Operation;
@@ -18,15 +17,18 @@ import io.metastore.api.host.Backoff;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /**
  * Commit of one run of a transaction, as one request that etcd understands too (ADR 112).
  *
- * <p><b>Many reads.</b> At most 128 conditions can stand above a write, also in nested
- * transactions. Further conditions stand beside the writes, in a tree of nested transactions. A
- * leaf whose conditions fail reads a revision that never exists. A store checks all operations
- * before it runs the first, so it then refuses the whole request.
+ * <p><b>Many keys.</b> A store limits the operations on each path through nested transactions to
+ * 128, but not their sum. So many writes form a tree. Many conditions cannot stand above the
+ * writes, and form a second tree beside them. A leaf whose conditions fail reads revisions that
+ * never exist. A store checks all operations before it runs the first, so it then refuses the whole
+ * request.
  *
  * <p><b>A lost answer.</b> The request is sent once more, but only if it writes a key that it has
  * found. Both copies then compare that key's revision, so at most one takes effect. For a write of
@@ -42,6 +44,12 @@ import java.util.stream.Collectors;
 final class TransactionCommit {
   /** The widths on a path through the tree add up, and must stay within the server's limit. */
   private static final int TREE_WIDTH = 16;
+
+  /**
+   * A store refuses a read of the first revision as compacted, which etcd does not log. The second
+   * one is refused even by a store that takes the first for the present.
+   */
+  private static final List<Long> IMPOSSIBLE_REVISIONS = List.of(-2L, Long.MAX_VALUE);
 
   /**
    * Result of a commit that is certain.
@@ -69,6 +77,9 @@ final class TransactionCommit {
     if (run.writes().isEmpty() && run.required().isEmpty()) {
       // All reads were at one revision.
       return new Verdict(true, run.reads().seen());
+    }
+    if (Thread.currentThread().isInterrupted()) {
+      throw TransactionLoop.interrupted();
     }
     try {
       return sendOnce(readsAgain);
@@ -100,8 +111,7 @@ final class TransactionCommit {
 
   /** Returns true if a key has had exactly one write since its old entry, and not the run's. */
   private boolean isRival(KnownKeys now, KeyValue old) {
-    Optional<Bytes> own =
-        run.writes().getOrDefault(old.key(), Optional.empty()).flatMap(Put::value);
+    Optional<Bytes> own = run.writes().putOf(old.key()).flatMap(Put::value);
     return now.entry(old.key())
         .filter(entry -> entry.createRevision() == old.createRevision())
         .filter(entry -> entry.version() == old.version() + 1)
@@ -111,9 +121,9 @@ final class TransactionCommit {
 
   private Verdict sendOnce(boolean readsAgain) {
     List<Compare> unchanged = run.reads().unchanged();
-    List<Operation> writes = new ArrayList<>();
-    run.writes().forEach((key, put) -> writes.add(put.isPresent() ? put.get() : Delete.of(key)));
-    if (unchanged.size() + run.required().size() <= ReadSet.OPERATIONS_MAX) {
+    List<Operation> writes = run.writes().operations();
+    if (Math.max(unchanged.size(), writes.size()) + run.required().size()
+        <= ReadSet.OPERATIONS_MAX) {
       List<Bytes> again = readsAgain ? run.reads().singleKeys() : List.of();
       List<Operation> reads = again.stream().<Operation>map(Range::of).toList();
       TxnResult result = sendIfRequired(Txn.of(unchanged, writes, reads));
@@ -123,27 +133,51 @@ final class TransactionCommit {
       return new Verdict(
           false, readsAgain ? KnownKeys.of(result.revision(), again, result) : KnownKeys.NONE);
     }
-    try {
-      Txn both = Txn.when().then(refusingUnless(unchanged), Txn.of(List.of(), writes, List.of()));
-      return new Verdict(true, run.afterCommit(sendIfRequired(both).revision()));
-    } catch (RefusedException e) {
-      if (e.code() == ErrorCode.FUTURE_REV) {
-        return new Verdict(false, KnownKeys.NONE);
-      }
-      throw e;
-    }
+    return sendLarge(unchanged, writes);
   }
 
-  /** Returns a transaction that is refused with FUTURE_REV unless all conditions hold. */
-  private static Txn refusingUnless(List<Compare> conditions) {
-    if (conditions.size() <= TREE_WIDTH) {
-      Range never = Range.of(conditions.getFirst().keys()).countOnly().at(Long.MAX_VALUE);
-      return Txn.of(conditions, List.of(), List.of(never));
+  private Verdict sendLarge(List<Compare> unchanged, List<Operation> writes) {
+    List<Compare> conditions = Stream.concat(run.required().stream(), unchanged.stream()).toList();
+    Txn both =
+        Txn.when()
+            .then(
+                tree(conditions, TransactionCommit::refusingUnless),
+                tree(writes, some -> Txn.of(List.of(), some, List.of())));
+    try {
+      return new Verdict(true, run.afterCommit(store.txn(both).revision()));
+    } catch (RefusedException e) {
+      if (e.code() != ErrorCode.COMPACTED && e.code() != ErrorCode.FUTURE_REV) {
+        throw e;
+      }
     }
-    int size = TREE_WIDTH * Math.ceilDiv(conditions.size(), TREE_WIDTH * TREE_WIDTH);
+    // The refusal does not say which condition has failed.
+    for (List<Compare> some :
+        run.required().stream().gather(Gatherers.windowFixed(ReadSet.OPERATIONS_MAX)).toList()) {
+      send(some, List.of());
+    }
+    return new Verdict(false, KnownKeys.NONE);
+  }
+
+  /** Returns a transaction that is refused unless all conditions hold. */
+  private static Txn refusingUnless(List<Compare> conditions) {
+    List<Operation> never =
+        conditions.stream()
+            .limit(1)
+            .map(first -> Range.of(first.keys()).countOnly())
+            .<Operation>flatMap(read -> IMPOSSIBLE_REVISIONS.stream().map(read::at))
+            .toList();
+    return Txn.of(conditions, List.of(), never);
+  }
+
+  /** Returns nested transactions whose leaves have a few of the items each. */
+  private static <E> Txn tree(List<E> items, Function<List<E>, Txn> leaf) {
+    if (items.size() <= TREE_WIDTH) {
+      return leaf.apply(items);
+    }
+    int size = TREE_WIDTH * Math.ceilDiv(items.size(), TREE_WIDTH * TREE_WIDTH);
     List<Operation> parts = new ArrayList<>();
-    for (int from = 0; from < conditions.size(); from += size) {
-      parts.add(refusingUnless(conditions.subList(from, Math.min(from + size, conditions.size()))));
+    for (int from = 0; from < items.size(); from += size) {
+      parts.add(tree(items.subList(from, Math.min(from + size, items.size())), leaf));
     }
     return Txn.of(List.of(), parts, List.of());
   }
@@ -152,21 +186,21 @@ final class TransactionCommit {
     if (run.required().isEmpty()) {
       return store.txn(txn);
     }
-    TxnResult outer = store.txn(Txn.of(run.required(), List.of(txn), List.of()));
-    if (!outer.succeeded()) {
-      throw new RefusedException(
-          ErrorCode.CONDITION_FAILED,
-          run.required().stream()
-              .map(condition -> KeysText.of(condition.keys()))
-              .distinct()
-              .collect(
-                  Collectors.joining(
-                      " or ",
-                      "nothing was written, because a required condition on ",
-                      " does not hold")));
-    }
+    TxnResult outer = send(run.required(), List.of(txn));
     // The result of a nested transaction has no revision.
     TxnResult inner = (TxnResult) outer.results().getFirst();
     return new TxnResult(outer.revision(), inner.succeeded(), inner.results());
+  }
+
+  private TxnResult send(List<Compare> required, List<Operation> operations) {
+    TxnResult result = store.txn(Txn.of(required, operations, List.of()));
+    if (!result.succeeded()) {
+      List<String> keys = required.stream().map(one -> KeysText.of(one.keys())).distinct().toList();
+      throw new RefusedException(
+          ErrorCode.CONDITION_FAILED,
+          "nothing was written, because a required condition on %s does not hold"
+              .formatted(String.join(" or ", keys)));
+    }
+    return result;
   }
 }

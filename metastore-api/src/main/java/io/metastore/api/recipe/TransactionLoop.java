@@ -4,12 +4,14 @@ import io.metastore.api.Bytes;
 import io.metastore.api.Metastore;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.host.Backoff;
+import io.metastore.api.host.FunctionScope;
+import io.metastore.api.host.RecipeSlot;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -18,13 +20,11 @@ import org.jspecify.annotations.Nullable;
  * when it is certain that the last one has not taken effect, and never will. Not thread-safe.
  */
 final class TransactionLoop {
-  /** Longest wait for a turn, whose holder may have a slow function. */
-  private static final long TURN_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
-
   /** Every third conflict is followed by a pause. The other runs begin without a read. */
   private static final int CONFLICTS_PER_PAUSE = 3;
 
   private final Metastore store;
+  private final RecipeSlot slot;
   private final KeyTurns turns;
   private final long outageNanos;
   private final Duration patience;
@@ -46,12 +46,27 @@ final class TransactionLoop {
   TransactionLoop(RecipeHost store, Duration patience) {
     this.store = store.wholeStore();
     this.patience = patience;
+    slot = store.recipeSlot();
     turns = RecipeSession.of(store).turns();
     outageNanos = store.timeout().toNanos();
   }
 
-  /** Returns the result of the run that was committed. */
-  <T> T run(Function<TransactionRun, T> function) {
+  /** Returns the failure of a call that is interrupted while no commit is under way. */
+  static RefusedException interrupted() {
+    return new RefusedException(
+        ErrorCode.CANCELED, "nothing was written, because the thread was interrupted");
+  }
+
+  /**
+   * Returns the result of the run that was committed.
+   *
+   * @param operation the call's name in the metrics
+   */
+  <T> T run(String operation, Function<TransactionRun, T> function) {
+    return slot.observer().observe(operation, () -> repeat(function));
+  }
+
+  private <T> T repeat(Function<TransactionRun, T> function) {
     KnownKeys left = KnownKeys.NONE;
     try {
       while (true) {
@@ -59,7 +74,8 @@ final class TransactionLoop {
         known = KnownKeys.NONE;
         T result;
         try {
-          result = run.call(function);
+          slot.observer().countRun();
+          result = FunctionScope.run(slot, () -> run.call(function));
         } catch (MetastoreException e) {
           if (!run.reads().hasFailed()) {
             throw e;
@@ -69,6 +85,7 @@ final class TransactionLoop {
         }
         if (commit(run)) {
           left = known;
+          run.committed();
           return result;
         }
         expected = run.reads().singleKeys();
@@ -88,6 +105,7 @@ final class TransactionLoop {
   private boolean commit(TransactionRun run) {
     Set<Bytes> contested = run.contested();
     if (!hasQueued && turns.areTaken(contested)) {
+      slot.observer().countConflict();
       queue(run, contested);
       return false;
     }
@@ -103,6 +121,7 @@ final class TransactionLoop {
       return true;
     }
     conflicts++;
+    slot.observer().countConflict();
     if (elapsed() >= patience.toNanos()) {
       throw exhausted(run);
     } else if (!hasQueued) {
@@ -115,14 +134,24 @@ final class TransactionLoop {
 
   private void queue(TransactionRun run, Set<Bytes> contested) {
     hasQueued = true;
-    long nanos = Math.min((patience.toNanos() - elapsed()) / 2, TURN_NANOS_MAX);
-    turn = turns.await(contested, nanos).orElse(null);
+    try {
+      turn = turns.await(contested, patience.toNanos() - elapsed()).orElse(null);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw interrupted();
+    }
+    if (turn == null) {
+      throw exhausted(run);
+    }
     // The last run has seen all writes from before this call. The next run must see them too.
-    known = turn == null ? KnownKeys.NONE : turn.inheritedSince(run.reads().seen().revision());
+    known = turn.inheritedSince(run.reads().seen().revision());
   }
 
   /** Pauses after a failure that a new run may not meet, and throws any other failure. */
   private void outlast(MetastoreException failure) {
+    if (failure.code() == ErrorCode.CANCELED && Thread.currentThread().isInterrupted()) {
+      throw interrupted();
+    }
     boolean revisionIsGone =
         failure.code() == ErrorCode.COMPACTED || failure.code() == ErrorCode.FUTURE_REV;
     if (!(revisionIsGone || failure instanceof UnavailableException) || elapsed() >= outageNanos) {
@@ -134,7 +163,7 @@ final class TransactionLoop {
   private void pause(Backoff backoff) {
     known = KnownKeys.NONE;
     if (!backoff.pause()) {
-      throw MetastoreException.of(ErrorCode.CANCELED);
+      throw interrupted();
     }
   }
 
@@ -147,8 +176,8 @@ final class TransactionLoop {
         run.reads().unchanged().stream().limit(3).map(one -> KeysText.of(one.keys())).toList();
     return new UnavailableException(
         ErrorCode.REQUEST_TOO_MANY_REQUESTS,
-        ("nothing was written: within the timeout of %d ms, other writes came first %d times."
+        ("nothing was written: within the timeout of %d ms, other writes came first."
                 + " The reads include %s. Read fewer keys, or use withTimeout")
-            .formatted(patience.toMillis(), conflicts, String.join(", ", read)));
+            .formatted(patience.toMillis(), String.join(", ", read)));
   }
 }

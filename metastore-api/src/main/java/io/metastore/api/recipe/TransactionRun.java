@@ -10,8 +10,6 @@ import io.metastore.api.error.RefusedException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +18,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * One run of a transaction's function: its reads, the writes that wait for the commit, and its
@@ -27,9 +26,9 @@ import java.util.function.Function;
  */
 final class TransactionRun {
   private final ReadSet reads;
-  // Empty for a deletion. Each put has a value.
-  private final Map<Bytes, Optional<Put>> writes = new LinkedHashMap<>();
+  private final WriteSet writes = new WriteSet();
   private final List<Compare> required = new ArrayList<>();
+  private final List<Runnable> afterCommit = new ArrayList<>();
   private boolean ended;
 
   TransactionRun(ReadSet reads) {
@@ -53,30 +52,21 @@ final class TransactionRun {
 
   Optional<Bytes> get(Bytes key) {
     requireRunning();
-    Optional<Put> own = writes.get(key);
-    return own != null ? own.flatMap(Put::value) : reads.get(key).map(KeyValue::value);
+    return writes.changes(key)
+        ? writes.putOf(key).flatMap(Put::value)
+        : reads.get(key).map(KeyValue::value);
   }
 
   SortedMap<Bytes, Bytes> list(Keys keys) {
     requireRunning();
     SortedMap<Bytes, Bytes> values = new TreeMap<>();
-    reads.list(keys).forEach(entry -> values.put(entry.key(), entry.value()));
-    writes.forEach(
-        (key, put) -> {
-          if (contains(keys, key)) {
-            put.flatMap(Put::value)
-                .ifPresentOrElse(value -> values.put(key, value), () -> values.remove(key));
-          }
-        });
+    for (KeyValue entry : reads.list(keys)) {
+      if (!writes.changes(entry.key())) {
+        values.put(entry.key(), entry.value());
+      }
+    }
+    writes.putsIn(keys).forEach(put -> values.put(put.key(), put.value().orElseThrow()));
     return values;
-  }
-
-  private static boolean contains(Keys keys, Bytes key) {
-    return switch (keys) {
-      case Keys.One(Bytes one) -> key.equals(one);
-      case Keys.From(Bytes from) -> key.compareTo(from) >= 0;
-      case Keys.Between(Bytes from, Bytes to) -> key.compareTo(from) >= 0 && key.compareTo(to) < 0;
-    };
   }
 
   void prefetch(Collection<Bytes> keys) {
@@ -91,11 +81,11 @@ final class TransactionRun {
     if (value.isEmpty() || lease.isEmpty()) {
       Bytes present = get(key).orElseThrow(() -> nothingToKeep(key));
       value = Optional.of(value.orElse(present));
-      if (lease.isEmpty() && writes.containsKey(key)) {
-        lease = writes.get(key).orElseThrow().lease();
+      if (lease.isEmpty()) {
+        lease = writes.putOf(key).map(Put::lease).orElse(lease);
       }
     }
-    writes.put(key, Optional.of(new Put(key, value, lease, false)));
+    writes.put(new Put(key, value, lease, false));
   }
 
   private static RefusedException nothingToKeep(Bytes key) {
@@ -103,14 +93,23 @@ final class TransactionRun {
         ErrorCode.KEY_NOT_FOUND, key + " does not exist, so a put cannot keep its value or lease");
   }
 
-  void delete(Bytes key) {
+  void delete(Keys keys) {
     requireRunning();
-    writes.put(key, Optional.empty());
+    writes.delete(keys);
   }
 
   void require(Compare condition) {
     requireRunning();
     required.add(condition);
+  }
+
+  /** Adds an action that runs if this run is known to be committed. */
+  void onCommit(Runnable action) {
+    afterCommit.add(action);
+  }
+
+  void committed() {
+    afterCommit.forEach(Runnable::run);
   }
 
   private void requireRunning() {
@@ -123,7 +122,7 @@ final class TransactionRun {
     return reads;
   }
 
-  Map<Bytes, Optional<Put>> writes() {
+  WriteSet writes() {
     return writes;
   }
 
@@ -133,16 +132,20 @@ final class TransactionRun {
 
   /** Returns the keys that were both read and written. Two such runs cannot both commit. */
   Set<Bytes> contested() {
-    Set<Bytes> keys = new LinkedHashSet<>(writes.keySet());
-    keys.retainAll(reads.seen().entries().keySet());
-    return keys;
+    return reads.seen().entries().keySet().stream()
+        .filter(writes::changes)
+        .collect(Collectors.toSet());
   }
 
   /** Returns the keys that were read, as the commit at a revision has left them. */
   KnownKeys afterCommit(long revision) {
     KnownKeys before = reads.seen();
     Map<Bytes, Optional<KeyValue>> after = new HashMap<>(before.entries());
-    writes.forEach((key, put) -> after.replace(key, put.map(one -> stored(one, before, revision))));
+    after.replaceAll(
+        (key, old) ->
+            writes.changes(key)
+                ? writes.putOf(key).map(put -> stored(put, before, revision))
+                : old);
     return new KnownKeys(revision, after);
   }
 

@@ -1,12 +1,15 @@
 package io.metastore.api.recipe;
 
 import io.metastore.api.Bytes;
+import io.metastore.api.Committed;
 import io.metastore.api.Compare;
+import io.metastore.api.Delete;
 import io.metastore.api.Keys;
 import io.metastore.api.Lease;
 import io.metastore.api.Put;
 import io.metastore.api.Transaction;
 import io.metastore.api.TypedKeys;
+import io.metastore.api.WorkQueue;
 import io.metastore.api.host.Arguments;
 import java.util.Collection;
 import java.util.Collections;
@@ -19,10 +22,11 @@ import java.util.function.Function;
  * Transaction as its function sees it: with the keys of a view, and with texts and typed values.
  */
 record ViewTransaction(RecipeHost view, TransactionRun run) implements Transaction {
-  static <T> T transact(RecipeHost view, Function<Transaction, T> function) {
+  static <T> Committed<T> transact(RecipeHost view, Function<Transaction, T> function) {
     Arguments.present(function, "function");
-    return new TransactionLoop(view, view.timeout())
-        .run(run -> function.apply(new ViewTransaction(view, run)));
+    TransactionLoop loop = new TransactionLoop(view, view.timeout());
+    T result = loop.run("transact", run -> function.apply(new ViewTransaction(view, run)));
+    return new Committed<>(result, loop.committed().revision());
   }
 
   @Override
@@ -108,7 +112,7 @@ record ViewTransaction(RecipeHost view, TransactionRun run) implements Transacti
 
   @Override
   public void delete(Bytes key) {
-    run.delete(whole(key));
+    run.delete(Keys.one(whole(key)));
   }
 
   @Override
@@ -118,7 +122,38 @@ record ViewTransaction(RecipeHost view, TransactionRun run) implements Transacti
 
   @Override
   public void delete(TypedKeys<?> keys, String id) {
-    run.delete(own(keys).wholeKey(id));
+    run.delete(Keys.one(own(keys).wholeKey(id)));
+  }
+
+  @Override
+  public void delete(Keys keys) {
+    // The delete refuses an empty prefix.
+    run.delete(view.wholeKeys(Delete.of(Arguments.present(keys, "keys")).keys()));
+  }
+
+  @Override
+  public void deleteAll(TypedKeys<?> keys) {
+    CodedKeys<?> coded = own(keys);
+    run.delete(coded.store().wholeKeys(coded.all()));
+  }
+
+  @Override
+  public <T> void offer(WorkQueue<T> queue, T value) {
+    if (!(Arguments.present(queue, "queue") instanceof LeasedWorkQueue<T> own
+        && isOwn(own.store()))) {
+      throw ofAnotherStore("the queue from queue()");
+    }
+    Put put = own.putOf(value);
+    run.put(put.key(), put);
+  }
+
+  @Override
+  public void acknowledge(WorkQueue.Item<?> item) {
+    if (!(Arguments.present(item, "item") instanceof LeasedWorkQueue.Taken<?> own
+        && isOwn(own.store()))) {
+      throw ofAnotherStore("the item from a queue");
+    }
+    own.acknowledgeIn(run);
   }
 
   @Override
@@ -128,15 +163,23 @@ record ViewTransaction(RecipeHost view, TransactionRun run) implements Transacti
     run.require(new Compare(whole, condition.relation(), condition.operand()));
   }
 
-  /** Refuses keys of another store, which would be read and written in this one. */
   private <T> CodedKeys<T> own(TypedKeys<T> keys) {
-    if (Arguments.present(keys, "keys") instanceof CodedKeys<T> coded
-        && coded.store().recipeSlot().equals(view.recipeSlot())) {
+    if (Arguments.present(keys, "keys") instanceof CodedKeys<T> coded && isOwn(coded.store())) {
       return coded;
     }
-    throw new IllegalArgumentException(
-        "a transaction cannot span stores: get the keys from typed() of the store that runs it,"
-            + " or of one of its namespaces");
+    throw ofAnotherStore("the keys from typed()");
+  }
+
+  /** Returns false for another store, whose keys would be read and written in this one. */
+  private boolean isOwn(RecipeHost store) {
+    return store.recipeSlot().equals(view.recipeSlot());
+  }
+
+  private static IllegalArgumentException ofAnotherStore(String what) {
+    return new IllegalArgumentException(
+        "a transaction cannot span stores: get "
+            + what
+            + " of the store that runs it, or of one of its namespaces");
   }
 
   private Bytes whole(Bytes key) {

@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Transactions as functions are serializable, also while replies and the leader are lost. */
+/**
+ * Transactions as functions are serializable, and their queue loses no item, also while replies and
+ * the leader are lost.
+ */
 @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class SerializabilityIT {
   @TempDir private Path folder;

@@ -38,8 +38,11 @@ final class TransactionHistory {
     /** Put of a key. */
     record Write(String key, String value) implements Access {}
 
-    /** Deletion of a key. */
-    record Removal(String key) implements Access {}
+    /** Deletion of the keys with a prefix. */
+    record Removal(String prefix) implements Access {}
+
+    /** Offer of the run's marker to the queue. */
+    record Offer() implements Access {}
   }
 
   /** What the caller was told. */
@@ -98,6 +101,14 @@ final class TransactionHistory {
         .forEach(run -> checkReadOnly(run, order, states));
   }
 
+  /** Returns the markers that the committed runs have offered to the queue. */
+  List<String> offered(List<KeyValue> last) {
+    return committed(last).stream()
+        .filter(run -> run.steps().contains(new Access.Offer()))
+        .map(Run::marker)
+        .toList();
+  }
+
   private List<Run> committed(List<KeyValue> last) {
     List<Run> order = new ArrayList<>();
     for (KeyValue entry :
@@ -136,7 +147,9 @@ final class TransactionHistory {
     for (Access step : run.steps()) {
       switch (step) {
         case Access.Write(String key, String value) -> state.put(key, value);
-        case Access.Removal(String key) -> state.remove(key);
+        case Access.Removal(String prefix) ->
+            state.subMap(prefix, prefix + Character.MAX_VALUE).clear();
+        case Access.Offer() -> {}
         case Access.Read(String prefix, Map<String, String> found) -> {
           Map<String, String> serial = state.subMap(prefix, prefix + Character.MAX_VALUE);
           if (!serial.equals(found)) {

@@ -1,9 +1,11 @@
 package io.metastore.app.cluster;
 
+import io.metastore.api.KeyValue;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.Range;
 import io.metastore.api.Transaction;
+import io.metastore.api.WorkQueue;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.app.cluster.TransactionHistory.Access;
@@ -29,12 +31,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Random transactions of many clients on a cluster that loses replies and its leader. The seed
- * chooses the transactions; their interleaving is the machine's.
+ * Random transactions of many clients, and the workers of their queue, on a cluster that loses
+ * replies and its leader. The seed chooses the transactions; their interleaving is the machine's.
  */
 final class TransactionSearch {
   private static final int CONNECTIONS = 3;
   private static final int CLIENTS = 12;
+  private static final int WORKERS = 4;
 
   /** Number of commits between two faults. */
   private static final int COMMITS_PER_PHASE = 150;
@@ -48,6 +51,8 @@ final class TransactionSearch {
   private final long seed;
   private final TransactionHistory history = new TransactionHistory();
   private final AtomicBoolean stopped = new AtomicBoolean();
+  private final AtomicBoolean drained = new AtomicBoolean();
+  private final QueueWorkers workers = new QueueWorkers(this::connect);
   private final AtomicLong numbers = new AtomicLong();
   private final List<Future<?>> clients = new ArrayList<>();
 
@@ -69,16 +74,34 @@ final class TransactionSearch {
           Random random = new Random(seed + i);
           clients.add(threads.submit(() -> callUntilStopped(store, random)));
         }
+        for (int i = 0; i < WORKERS; i++) {
+          Random random = new Random(seed - 1 - i);
+          clients.add(
+              threads.submit(
+                  () -> {
+                    workers.work(random, drained::get);
+                    return null;
+                  }));
+        }
         injectFaults();
+        stopped.set(true);
+        for (Future<?> client : clients.subList(0, CLIENTS)) {
+          client.get();
+        }
+        WorkQueue<String> queue = QueueWorkers.queueOf(stores.getFirst());
+        Await.until("the queue is empty", () -> Await.answer("its size", queue::size) == 0);
       } finally {
         stopped.set(true);
+        drained.set(true);
         setFault(new LinkFault.None());
       }
       for (Future<?> client : clients) {
         client.get();
       }
-      Range all = Range.of(Keys.all());
-      history.check(first, Await.answer("all keys", () -> stores.getFirst().range(all)).entries());
+      Range all = Range.of(Keys.between("a", QueueWorkers.PREFIX));
+      List<KeyValue> last = Await.answer("all keys", () -> stores.getFirst().range(all)).entries();
+      history.check(first, last);
+      workers.check(stores.getFirst(), history.offered(last));
       checkThatMembersAgree();
     } finally {
       stores.forEach(Metastore::close);
@@ -104,6 +127,9 @@ final class TransactionSearch {
       setFault(new LinkFault.None());
       awaitCommits(COMMITS_PER_PHASE / 5);
     }
+    while (workers.kills() < 3) {
+      awaitCommits(COMMITS_PER_PHASE / 5);
+    }
     String leader = cluster.leader();
     cluster.kill(leader);
     awaitCommits(COMMITS_PER_PHASE);
@@ -122,7 +148,9 @@ final class TransactionSearch {
     }
   }
 
-  /** A commit that is refused by a read of a future revision must be refused on each member. */
+  /**
+   * A commit that is refused by a read of an impossible revision must be refused on each member.
+   */
   private void checkThatMembersAgree() {
     Range all = Range.of(Keys.all());
     Await.until(
@@ -163,7 +191,12 @@ final class TransactionSearch {
             String marker = TransactionHistory.MARKERS + numbers.incrementAndGet();
             List<Access> steps = new ArrayList<>();
             runs.put(marker, steps);
-            play(tx, new Random(program), writes ? marker : "", steps);
+            Random random = new Random(program);
+            play(tx, random, writes ? marker : "", steps);
+            if (writes && random.nextInt(3) == 0) {
+              tx.offer(QueueWorkers.queueOf(store), marker);
+              steps.add(new Access.Offer());
+            }
           });
     } catch (UnknownOutcomeException e) {
       last = Told.UNKNOWN;
@@ -188,6 +221,9 @@ final class TransactionSearch {
     for (int left = random.nextInt(1, 5); left > 0; left--) {
       String folder = List.of("a/", "a/", "b/", "c/", "wide/").get(random.nextInt(5));
       String key = key(folder, random.nextInt(folder.equals("wide/") ? WIDE_KEYS : 4));
+      if (!marker.isEmpty() && random.nextInt(12) == 0) {
+        playLarge(tx, random, folder, marker, steps);
+      }
       int kind = random.nextInt(marker.isEmpty() ? 2 : 5);
       if (kind == 0) {
         steps.add(new Access.Read(folder, tx.list(folder)));
@@ -205,6 +241,19 @@ final class TransactionSearch {
     }
     if (!marker.isEmpty()) {
       tx.put(marker, "");
+    }
+  }
+
+  /** Deletes a folder, and fills it again. */
+  private static void playLarge(
+      Transaction tx, Random random, String folder, String marker, List<Access> steps) {
+    tx.delete(Keys.prefix(folder));
+    steps.add(new Access.Removal(folder));
+    for (int id = 0; id < (folder.equals("wide/") ? WIDE_KEYS : 4); id++) {
+      if (random.nextInt(10) > 0) {
+        tx.put(key(folder, id), marker);
+        steps.add(new Access.Write(key(folder, id), marker));
+      }
     }
   }
 

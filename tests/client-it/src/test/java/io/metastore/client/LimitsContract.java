@@ -67,7 +67,7 @@ abstract class LimitsContract extends MetastoreContract {
     List<Put> puts = IntStream.range(0, 129).mapToObj(id -> Put.of("/limits/" + id, "")).toList();
     Put one = puts.getFirst();
     assertNames("129 operations", () -> store.txn(Txn.when().then(puts.toArray(Put[]::new))));
-    assertNames("--max-txn-ops", () -> store.transactWithoutResult(tx -> puts.forEach(tx::put)));
+    assertNames("--max-txn-ops", () -> store.txn(Txn.when().then(puts.toArray(Put[]::new))));
     String large = "x".repeat(3 << 20);
     assertNames(
         "--max-request-bytes", () -> store.transactWithoutResult(tx -> tx.put("/a", large)));

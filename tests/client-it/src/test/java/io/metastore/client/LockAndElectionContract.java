@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Contract of locks and elections, for every kind of store. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-abstract class LockAndElectionContract extends TransactionContract {
+abstract class LockAndElectionContract extends WorkQueueContract {
   private static final Duration TTL = Duration.ofMinutes(1);
   private static final long SOON_SECONDS = 60;
 
@@ -240,7 +240,4 @@ abstract class LockAndElectionContract extends TransactionContract {
     assertTrue(waiting.join(Duration.ofSeconds(SOON_SECONDS)), "still waiting after close");
     assertEquals(Optional.empty(), other.failure());
   }
-
-  /** Opens another store, which the test closes. */
-  abstract Metastore openAnother();
 }

@@ -1,19 +1,25 @@
 package io.metastore.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.Bytes;
 import io.metastore.api.Codec;
+import io.metastore.api.Committed;
 import io.metastore.api.Compare;
 import io.metastore.api.Delete;
 import io.metastore.api.Election;
+import io.metastore.api.KeyValue;
 import io.metastore.api.Keys;
 import io.metastore.api.Lease;
 import io.metastore.api.ListeningWatch;
+import io.metastore.api.Lock;
 import io.metastore.api.Metastore;
 import io.metastore.api.Put;
+import io.metastore.api.Range;
 import io.metastore.api.Transaction;
 import io.metastore.api.Txn;
 import io.metastore.api.TypedCache;
@@ -22,6 +28,7 @@ import io.metastore.api.TypedListener;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnavailableException;
+import io.metastore.testkit.storage.Seed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,10 +36,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -41,6 +51,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -65,6 +76,11 @@ abstract class TransactionContract extends LimitsContract {
     return refused;
   }
 
+  /** Makes a write that a transaction's function cannot make on its own thread. */
+  static void onAnotherThread(Runnable write) {
+    CompletableFuture.runAsync(write, task -> Thread.ofPlatform().start(task)).join();
+  }
+
   /** Returns what each run has read, if another client makes a change after the first read. */
   private <T> List<T> runsWith(Function<Transaction, T> read, Runnable change) {
     List<T> runs = new ArrayList<>();
@@ -72,7 +88,7 @@ abstract class TransactionContract extends LimitsContract {
         tx -> {
           runs.add(read.apply(tx));
           if (runs.size() == 1) {
-            change.run();
+            onAnotherThread(change);
           }
           tx.put(other, "run " + runs.size());
         });
@@ -90,7 +106,7 @@ abstract class TransactionContract extends LimitsContract {
         store.transact(
             tx -> {
               assertEquals(Optional.of(1L), tx.get(numbers, "a"));
-              numbers.put("b", 2L);
+              onAnotherThread(() -> numbers.put("b", 2L));
               tx.prefetch(numbers, List.of("b", "c"));
               assertEquals(Optional.of("1"), tx.get(below + "b"));
               return tx.list(numbers);
@@ -149,6 +165,157 @@ abstract class TransactionContract extends LimitsContract {
   }
 
   @Test
+  @Tag("long")
+  void tableOfThousandsOfKeysIsCreatedAndDroppedInOneRevision() {
+    TypedKeys<Long> numbers = numbers();
+    List<String> ids = IntStream.range(0, 10_000).mapToObj(Integer::toString).toList();
+    AtomicInteger runs = new AtomicInteger();
+    Function<Transaction, Boolean> create =
+        tx -> {
+          tx.require(Compare.missing(other + "x"));
+          tx.get(other);
+          if (runs.incrementAndGet() == 1) {
+            onAnotherThread(() -> store.put(other, "rival"));
+          }
+          ids.forEach(id -> tx.put(numbers, id, (long) runs.get()));
+          return true;
+        };
+    long revision = store.transactWithRevision(create).revision();
+    assertEquals(2, runs.get());
+    List<KeyValue> stored = store.range(Range.of(Keys.prefix(below))).entries();
+    assertEquals(ids.size(), stored.size());
+    assertTrue(stored.stream().allMatch(entry -> entry.createRevision() == revision));
+    store.transactWithoutResult(tx -> tx.deleteAll(numbers));
+    assertEquals(Map.of(), numbers.list());
+  }
+
+  @Test
+  void rangeDeletesAndPutsTakeEffectInTheirOrder() {
+    Random random = new Random(Seed.of("rangeDeletesAndPutsTakeEffectInTheirOrder"));
+    Metastore view = store.namespace(below);
+    List<String> keys = List.of("\0", "a", "a\0", "a\0\0", "aa", "b", "c", "d", "e");
+    TreeMap<String, String> model = new TreeMap<>();
+    for (int round = 0; round < 60; round++) {
+      String value = "round " + round;
+      view.transactWithoutResult(
+          tx -> {
+            for (int step = 0; step < 8; step++) {
+              String key = keys.get(random.nextInt(keys.size()));
+              String end = keys.get(random.nextInt(1, keys.size()));
+              switch (random.nextInt(9)) {
+                case 0, 1 -> {
+                  tx.delete(Keys.between(key, end));
+                  model.keySet().removeIf(k -> k.compareTo(key) >= 0 && k.compareTo(end) < 0);
+                }
+                case 2 -> {
+                  tx.delete(new Keys.From(Bytes.of(end)));
+                  model.tailMap(end).clear();
+                }
+                case 3 -> {
+                  tx.delete(key);
+                  model.remove(key);
+                }
+                case 4 -> assertEquals(Optional.ofNullable(model.get(key)), tx.get(key));
+                default -> {
+                  tx.put(key, value);
+                  model.put(key, value);
+                }
+              }
+            }
+            assertEquals(model, tx.list(""));
+          });
+      assertEquals(model, view.transact(tx -> tx.list("")), value);
+    }
+    assertThrows(
+        IllegalArgumentException.class,
+        () -> view.transactWithoutResult(tx -> tx.delete(Keys.prefix(""))));
+  }
+
+  @Test
+  void functionCannotWriteBesideItsTransaction() {
+    Lock.Held held = store.lock(below + "lock").acquire();
+    List<Executable> slips =
+        List.of(
+            () -> store.put(other, ""),
+            () -> store.put(other, "", LONG),
+            () -> store.delete(other),
+            () -> store.txn(Txn.when().otherwise(Txn.when().then(Put.of(other, "")))),
+            () -> store.async().put(Put.of(other, "")),
+            () -> store.namespace(other).put("a", ""),
+            () -> store.withTimeout(LONG).update(other, old -> ""),
+            () -> store.transactWithoutResult(inner -> inner.put(other, "")),
+            () -> store.counter(other).increment(),
+            () -> store.queue(other, Codec.TEXT).offer(""),
+            () -> store.queue(other, Codec.TEXT).take(),
+            () -> numbers().put("a", 1L));
+    store.transactWithoutResult(
+        tx -> {
+          slips.forEach(slip -> assertThrows(IllegalStateException.class, slip));
+          assertTrue(store.txn(Txn.when().then(Range.of(other))).succeeded());
+          held.close();
+          store.lock(below + "lock").acquire().close();
+        });
+    assertThrows(
+        IllegalStateException.class, () -> store.update(other, old -> "" + store.delete(below)));
+    assertEquals(0, store.range(Range.of(Keys.prefix(other))).count());
+    assertEquals(0, store.range(Range.of(Keys.prefix(below))).count());
+  }
+
+  @Test
+  void interruptBeforeTheCommitWritesNothingAndSaysSo() {
+    for (boolean readsLater : List.of(false, true)) {
+      Consumer<Transaction> function =
+          tx -> {
+            tx.put(other, "");
+            Thread.currentThread().interrupt();
+            if (readsLater) {
+              tx.get(below);
+            }
+          };
+      assertRefused(ErrorCode.CANCELED, "nothing", () -> store.transactWithoutResult(function));
+      assertTrue(Thread.interrupted());
+    }
+    store.put(below, "later");
+    assertEquals(Optional.empty(), store.get(other));
+  }
+
+  @Test
+  void typedKeysHaveRevisionsPagesAndAWatchFromARevision() throws Exception {
+    TypedKeys<Long> numbers = numbers();
+    assertTrue(numbers.putIfAbsent("a", 1L));
+    assertFalse(numbers.putIfAbsent("a", 9L));
+    // The last two ids have another order in UTF-16 than in UTF-8.
+    List<String> ids = List.of("a", "b", "\uff21", "\ud83d\ude00");
+    Committed<String> all =
+        store.transactWithRevision(
+            tx -> {
+              ids.forEach(id -> tx.put(numbers, id, 2L));
+              return "result";
+            });
+    assertEquals("result", all.result());
+    assertEquals(Optional.of(new TypedKeys.Entry<>("a", 2L, all.revision())), numbers.entry("a"));
+    TypedKeys.Page<Long> first = numbers.page("", 3);
+    assertTrue(numbers.putIfUnchanged("a", 3L, all.revision()));
+    assertFalse(numbers.putIfUnchanged("a", 9L, all.revision()));
+    numbers.delete(ids.getLast());
+    TypedKeys.Page<Long> second = numbers.page(first.next().orElseThrow(), 3, first.revision());
+    assertEquals(
+        ids,
+        Stream.of(first, second)
+            .flatMap(page -> page.entries().stream())
+            .map(e -> e.id())
+            .toList());
+    assertEquals(Optional.empty(), second.next());
+
+    BlockingQueue<String> changes = new LinkedBlockingQueue<>();
+    TypedListener<Long> listener = change -> changes.add(change.previous() + " " + change.value());
+    try (var _ = numbers.watch(second.revision() + 1, listener)) {
+      assertEquals("Optional[2] Optional[3]", changes.take());
+      assertEquals("Optional[2] Optional.empty", changes.take());
+    }
+  }
+
+  @Test
   void exceptionOfTheFunctionWritesNothingAndEndsTheTransaction() {
     List<Transaction> runs = new ArrayList<>();
     RuntimeException own = new UnavailableException(ErrorCode.NO_LEADER, "of another call");
@@ -174,7 +341,7 @@ abstract class TransactionContract extends LimitsContract {
           tx.require(term.stillLeading());
           tx.put(other, tx.get(other).orElse("") + "+");
           if (runs.incrementAndGet() == 2) {
-            store.put(other, "rival");
+            onAnotherThread(() -> store.put(other, "rival"));
             term.close();
           }
         };

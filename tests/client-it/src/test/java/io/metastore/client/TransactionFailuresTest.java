@@ -15,11 +15,19 @@ import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.testkit.Await;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -157,7 +165,7 @@ final class TransactionFailuresTest {
     Consumer<Transaction> loser =
         tx -> {
           append(tx);
-          real.put("/text", "rival");
+          TransactionContract.onAnotherThread(() -> real.put("/text", "rival"));
         };
     // Repeated, because a single request may time out on a busy machine.
     Await.until(
@@ -169,6 +177,73 @@ final class TransactionFailuresTest {
               && String.valueOf(e.getMessage()).contains("the key /text");
         });
     assertEquals("rival", text());
+  }
+
+  /** Makes the transactions of the store take turns at the text, and holds the first turn. */
+  private void holdTurn(Runnable meanwhile) {
+    AtomicInteger own = new AtomicInteger();
+    store.transactWithoutResult(
+        tx -> {
+          tx.put("/text", tx.get("/text").orElse("") + "+");
+          switch (own.incrementAndGet()) {
+            case 1 -> real.put("/text", "");
+            case 2 -> meanwhile.run();
+            default -> {}
+          }
+        });
+  }
+
+  @Test
+  @Tag("long")
+  void queueOfTransactionsLastsAsLongAsItAdvances() throws Exception {
+    int callers = 60;
+    Callable<Boolean> slow =
+        () ->
+            store.transact(
+                tx -> {
+                  append(tx);
+                  LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+                  return true;
+                });
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (Future<Boolean> done : threads.invokeAll(Collections.nCopies(callers, slow))) {
+        done.get();
+      }
+    }
+    assertEquals(callers, text().length());
+    assertTrue(runs.get() <= 4 * callers, runs + " runs");
+  }
+
+  @Test
+  void functionThatHangsInItsTurnIsPassed() {
+    holdTurn(
+        () -> TransactionContract.onAnotherThread(() -> store.transactWithoutResult(this::append)));
+    assertEquals("++", text());
+  }
+
+  @Test
+  void largeCommitWithAConflictIsRefusedAsCompactedWhichEtcdDoesNotLog() {
+    List<ErrorCode> refusals = new ArrayList<>();
+    script.replaceAll(
+        txn -> true,
+        txn -> {
+          try {
+            return real.txn(txn);
+          } catch (RefusedException e) {
+            refusals.add(e.code());
+            throw e;
+          }
+        });
+    store.transactWithoutResult(
+        tx -> {
+          append(tx);
+          IntStream.range(0, 200).forEach(id -> tx.put("/many/" + id, ""));
+          if (runs.get() == 1) {
+            real.put("/text", "rival");
+          }
+        });
+    assertEquals(List.of(ErrorCode.COMPACTED), refusals);
+    assertEquals("rival+", text());
   }
 
   @Test

@@ -25,7 +25,7 @@ final class SchedulerIT {
         List.of(
             "report accepted: true",
             "export accepted: false",
-            "the first worker has crashed during report",
+            "the first worker has crashed: the store is closed",
             "the second worker has done report",
             "report accepted: true",
             "budget left: 3"),

@@ -21,6 +21,7 @@ import io.metastore.api.Watch;
 import io.metastore.api.WatchOptions;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.host.FunctionScope;
 import io.metastore.api.host.RecipeSlot;
 import io.metastore.api.recipe.Namespace;
 import io.metastore.api.recipe.RecipeHost;
@@ -157,12 +158,14 @@ public final class TypedMetastore implements RecipeStore {
 
   @Override
   public PutResult put(Put put) {
+    FunctionScope.refuseWrite(recipes);
     return FromMessages.put(
         RefusalDetails.during(put, () -> calls.call(Call.PUT, ToMessages.put(put))));
   }
 
   @Override
   public DeleteResult delete(Delete delete) {
+    FunctionScope.refuseWrite(recipes);
     return FromMessages.delete(
         RefusalDetails.during(
             delete, () -> calls.call(Call.DELETE_RANGE, ToMessages.delete(delete))));
@@ -170,6 +173,7 @@ public final class TypedMetastore implements RecipeStore {
 
   @Override
   public TxnResult txn(Txn txn) {
+    FunctionScope.refuseWrite(recipes, txn);
     return FromMessages.txn(
         RefusalDetails.during(txn, () -> calls.call(Call.TXN, ToMessages.txn(txn))));
   }
@@ -232,6 +236,7 @@ public final class TypedMetastore implements RecipeStore {
 
   @Override
   public long grantLease(long id, Duration ttl) {
+    FunctionScope.refuseWrite(recipes);
     LeaseGrantRequest request =
         FixedTermGrants.mark(
             LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl.toSeconds()).build());

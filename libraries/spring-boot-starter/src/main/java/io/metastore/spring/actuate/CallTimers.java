@@ -1,25 +1,36 @@
 package io.metastore.spring.actuate;
 
 import io.metastore.api.Metastore;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnavailableException;
+import io.metastore.api.error.UnknownOutcomeException;
+import io.metastore.api.host.CallObserver;
+import io.metastore.api.recipe.RecipeHost;
 import io.metastore.spring.store.StoreDecorator;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ProxyFactory;
 
-/** Timer {@code metastore.calls} for the application's blocking calls on keys. Thread-safe. */
-final class CallTimers implements StoreDecorator, MeterBinder {
+/**
+ * Timer {@code metastore.calls} for the application's blocking calls on keys, and counters for the
+ * runs of its transactions. Thread-safe.
+ */
+final class CallTimers implements StoreDecorator, MeterBinder, CallObserver {
   private static final Set<String> TIMED = Set.of("get", "range", "put", "delete", "txn");
 
   // The store is created before the application's registries are ready.
   private final CompositeMeterRegistry registries = new CompositeMeterRegistry();
+  private final Counter runs = registries.counter("metastore.transaction.runs");
+  private final Counter conflicts = registries.counter("metastore.transaction.conflicts");
 
   @Override
   public void bindTo(MeterRegistry registry) {
@@ -28,6 +39,9 @@ final class CallTimers implements StoreDecorator, MeterBinder {
 
   @Override
   public Metastore decorate(Metastore store) {
+    if (store instanceof RecipeHost host) {
+      host.recipeSlot().observeBy(this);
+    }
     ProxyFactory proxy = new ProxyFactory(store);
     proxy.setInterfaces(Metastore.class);
     proxy.addAdvice(
@@ -37,18 +51,46 @@ final class CallTimers implements StoreDecorator, MeterBinder {
   }
 
   private @Nullable Object timed(MethodInvocation call) throws Throwable {
+    return this.<@Nullable Object, Throwable>time(call.getMethod().getName(), call::proceed);
+  }
+
+  @Override
+  public <T> T observe(String operation, Supplier<T> call) {
+    return time(operation, call::get);
+  }
+
+  private interface Call<T extends @Nullable Object, X extends Throwable> {
+    T make() throws X;
+  }
+
+  private <T extends @Nullable Object, X extends Throwable> T time(
+      String operation, Call<T, X> call) throws X {
     Timer.Sample sample = Timer.start(registries);
-    String outcome = "unknown";
+    String outcome = "error";
     try {
-      Object result = call.proceed();
+      T result = call.make();
       outcome = "success";
       return result;
-    } catch (RefusedException | UnavailableException e) {
-      outcome = e instanceof RefusedException ? "refused" : "unavailable";
+    } catch (MetastoreException e) {
+      outcome =
+          switch (e) {
+            case RefusedException _ -> "refused";
+            case UnavailableException _ -> "unavailable";
+            case UnknownOutcomeException _ -> "unknown";
+          };
       throw e;
     } finally {
-      String operation = call.getMethod().getName();
       sample.stop(registries.timer("metastore.calls", "operation", operation, "outcome", outcome));
     }
+  }
+
+  @Override
+  public void countRun() {
+    runs.increment();
+  }
+
+  @Override
+  public void countConflict() {
+    conflicts.increment();
   }
 }

@@ -10,19 +10,17 @@ import io.metastore.api.Range;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import io.metastore.tools.ExitCodes;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands of docs/backup.md that need a shell, with the distribution. */
+/** Commands of docs/backup.md and docs/recovery.md that need a shell, with the distribution. */
 @Tag("operations")
 final class BackupGuideIT {
   private final int port = FreePorts.next();
@@ -50,19 +48,9 @@ final class BackupGuideIT {
     return run.output() + run.errors();
   }
 
-  private static List<String> blocks(String heading) throws IOException {
-    String page = Files.readString(Path.of("../docs/backup.md"));
-    int start = page.indexOf("## " + heading + "\n");
-    return Pattern.compile("(?s)```sh\n(.*?)```")
-        .matcher(page.substring(start, page.indexOf("\n## ", start)))
-        .results()
-        .map(block -> block.group(1))
-        .toList();
-  }
-
   @Test
   void aLostRootPasswordIsReplaced() throws Exception {
-    List<String> steps = blocks("A lost root password");
+    List<String> steps = ManualPage.blocks("recovery.md", "A lost root password");
     assertEquals(3, steps.size());
     Files.writeString(
         temp.resolve("metastore.yaml"),
@@ -88,7 +76,7 @@ final class BackupGuideIT {
 
   @Test
   void someKeysComeBackAndLaterWritesStay() throws Exception {
-    List<String> steps = blocks("Bring back some keys");
+    List<String> steps = ManualPage.blocks("recovery.md", "Bring back some keys");
     assertEquals(2, steps.size());
     Path archive = Files.createDirectory(temp.resolve("shop"));
     try (ServerProcess server =

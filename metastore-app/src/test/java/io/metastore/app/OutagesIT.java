@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The situations of the table in docs/troubleshooting.md, with and without authentication. {@code
+ * The situations for which a diagnosis names the remedy, with and without authentication. {@code
  * status}, the console and the log must name the same cause, and their remedy must work.
  */
 final class OutagesIT {

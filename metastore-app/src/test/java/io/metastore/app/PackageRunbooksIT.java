@@ -40,11 +40,11 @@ final class PackageRunbooksIT {
     Command trial = Command.run(folder, Map.of(), "sh", "-c", ALONE + "ip link set lo up");
     assumeTrue(trial.exitCode() == 0, "needs root and iproute2");
     save("save", "backup.md", "Save a snapshot", 0);
-    save("restore", "backup.md", "Restore", 0);
-    save("salvage", "troubleshooting.md", "Save the readable keys", 0);
+    save("restore", "recovery.md", "Restore", 0);
+    save("salvage", "recovery.md", "Save the readable keys", 0);
     save("give-to-group", "reference/security.md", "Files", 0);
     for (int i = 0; i < 3; i++) {
-      save("lost-password-" + i, "backup.md", "A lost root password", i);
+      save("lost-password-" + i, "recovery.md", "A lost root password", i);
     }
 
     Command run =

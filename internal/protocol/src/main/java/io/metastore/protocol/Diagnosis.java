@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 
 /**
  * Cause of an outage with its remedy. {@code metastore status}, the console and the log all take
- * their texts from here (ADR 100). The table in {@code docs/troubleshooting.md} lists them.
+ * their texts from here (ADR 100).
  *
  * @param cause one sentence without a full stop
  * @param remedy whole sentences; may be empty
@@ -25,7 +25,7 @@ public record Diagnosis(String cause, String remedy) {
   private static final String REGAIN_QUORUM =
       "Start the missing members, or repair the network to them. If they run, they may have a"
           + " quorum without this one. If their disks are lost, see \"The quorum is lost\" in"
-          + " troubleshooting.md.";
+          + " recovery.md.";
 
   /** Returns the cause and the remedy in one line. */
   public String text() {
@@ -72,7 +72,7 @@ public record Diagnosis(String cause, String remedy) {
             + (obstacle == Obstacle.SILENCE ? ". If it hangs, restart it." : ".")
             + (hasQuorum
                 ? " If its disk is lost, start it with an empty data directory: see \"Replace a"
-                    + " member\" in troubleshooting.md."
+                    + " member\" in recovery.md."
                 : ""));
   }
 

@@ -128,7 +128,7 @@ final class RoundRun {
   }
 
   /**
-   * Returns the limit, with what docs/reference/memory.md adds for large requests and long keys.
+   * Returns the limit, with what docs/memory.md adds for large requests and long keys.
    */
   private long memoryMibMax() {
     int requestBytes = round.first().stream().mapToInt(Flags::requestBytesMax).max().orElseThrow();

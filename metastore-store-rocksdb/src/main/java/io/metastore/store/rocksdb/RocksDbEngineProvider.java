@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import org.rocksdb.util.Environment;
 
 /**
- * Provider of the RocksDB engine, whose settings are described in docs/reference/memory.md. The
+ * Provider of the RocksDB engine, whose settings are described in docs/memory.md. The
  * first open loads the native library. Thread-safe.
  */
 public final class RocksDbEngineProvider implements StorageEngineProvider {

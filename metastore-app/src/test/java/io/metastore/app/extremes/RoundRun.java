@@ -127,9 +127,7 @@ final class RoundRun {
         () -> "anonymous memory of " + peaksMib + " MiB is above " + memoryMibMax());
   }
 
-  /**
-   * Returns the limit, with what docs/memory.md adds for large requests and long keys.
-   */
+  /** Returns the limit, with what docs/memory.md adds for large requests and long keys. */
   private long memoryMibMax() {
     int requestBytes = round.first().stream().mapToInt(Flags::requestBytesMax).max().orElseThrow();
     long forRequests = 16L * Math.max(0, requestBytes - (1536 << 10));

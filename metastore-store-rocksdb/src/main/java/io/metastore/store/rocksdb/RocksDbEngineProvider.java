@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import org.rocksdb.util.Environment;
 
 /**
- * Provider of the RocksDB engine, whose settings are described in docs/memory.md. The
- * first open loads the native library. Thread-safe.
+ * Provider of the RocksDB engine, whose settings are described in docs/memory.md. The first open
+ * loads the native library. Thread-safe.
  */
 public final class RocksDbEngineProvider implements StorageEngineProvider {
   /** Creates the provider; {@link java.util.ServiceLoader} calls this. */

@@ -55,7 +55,7 @@ final class RollingUpgradeIT {
   @TempDir private Path temp;
 
   @Test
-  @Tag("essential")
+  @Tag("faults")
   void clusterRollsForwardAndBackUntilItIsFinalized() throws Exception {
     upgradeFrom(ClusterVersion.PREVIOUS.number());
   }

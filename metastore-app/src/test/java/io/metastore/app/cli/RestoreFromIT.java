@@ -52,7 +52,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code metastore restore --from}, against servers in this JVM that write real backups. */
-@Tag("essential")
+@Tag("operations")
 final class RestoreFromIT {
   private final Path temp;
   private final Path archive;

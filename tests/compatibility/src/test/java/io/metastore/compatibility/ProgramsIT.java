@@ -1,5 +1,6 @@
 package io.metastore.compatibility;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * release's distribution, which {@code .ci/previous-release} builds.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("examples")
 final class ProgramsIT {
   @TempDir Path folder;
 

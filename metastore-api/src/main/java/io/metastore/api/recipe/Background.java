@@ -1,6 +1,5 @@
 package io.metastore.api.recipe;
 
-import io.metastore.api.host.FunctionScope;
 import io.metastore.api.host.TaskErrors;
 import java.time.Duration;
 import java.util.Map;

@@ -14,7 +14,6 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.host.Arguments;
 import io.metastore.api.host.Backoff;
-import io.metastore.api.host.FunctionScope;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;

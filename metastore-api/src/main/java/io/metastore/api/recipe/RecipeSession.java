@@ -3,7 +3,6 @@ package io.metastore.api.recipe;
 import io.metastore.api.Lease;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
-import io.metastore.api.host.FunctionScope;
 import io.metastore.api.host.RecipeSlot;
 import io.metastore.api.host.RenewedLease;
 import java.time.Duration;

@@ -5,7 +5,6 @@ import io.metastore.api.SharedCounter;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.host.Arguments;
-import io.metastore.api.host.FunctionScope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -13,7 +13,6 @@ import io.metastore.api.Txn;
 import io.metastore.api.TxnResult;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
-import io.metastore.api.host.FunctionScope;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

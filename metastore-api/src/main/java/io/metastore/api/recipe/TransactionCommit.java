@@ -79,13 +79,19 @@ final class TransactionCommit {
       return new Verdict(true, run.reads().seen());
     }
     if (Thread.currentThread().isInterrupted()) {
-      throw TransactionLoop.interrupted();
+      throw interrupted();
     }
     try {
       return sendOnce(readsAgain);
     } catch (UnknownOutcomeException unknown) {
       return resolve(unknown);
     }
+  }
+
+  /** Returns the failure of a call that is interrupted while no commit is under way. */
+  static RefusedException interrupted() {
+    return new RefusedException(
+        ErrorCode.CANCELED, "nothing was written, because the thread was interrupted");
   }
 
   private Verdict resolve(UnknownOutcomeException unknown) {

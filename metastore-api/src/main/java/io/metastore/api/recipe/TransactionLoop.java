@@ -4,10 +4,8 @@ import io.metastore.api.Bytes;
 import io.metastore.api.Metastore;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
-import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.host.Backoff;
-import io.metastore.api.host.FunctionScope;
 import io.metastore.api.host.RecipeSlot;
 import java.time.Duration;
 import java.util.List;
@@ -49,12 +47,6 @@ final class TransactionLoop {
     slot = store.recipeSlot();
     turns = RecipeSession.of(store).turns();
     outageNanos = store.timeout().toNanos();
-  }
-
-  /** Returns the failure of a call that is interrupted while no commit is under way. */
-  static RefusedException interrupted() {
-    return new RefusedException(
-        ErrorCode.CANCELED, "nothing was written, because the thread was interrupted");
   }
 
   /**
@@ -138,7 +130,7 @@ final class TransactionLoop {
       turn = turns.await(contested, patience.toNanos() - elapsed()).orElse(null);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw interrupted();
+      throw TransactionCommit.interrupted();
     }
     if (turn == null) {
       throw exhausted(run);
@@ -150,7 +142,7 @@ final class TransactionLoop {
   /** Pauses after a failure that a new run may not meet, and throws any other failure. */
   private void outlast(MetastoreException failure) {
     if (failure.code() == ErrorCode.CANCELED && Thread.currentThread().isInterrupted()) {
-      throw interrupted();
+      throw TransactionCommit.interrupted();
     }
     boolean revisionIsGone =
         failure.code() == ErrorCode.COMPACTED || failure.code() == ErrorCode.FUTURE_REV;
@@ -163,7 +155,7 @@ final class TransactionLoop {
   private void pause(Backoff backoff) {
     known = KnownKeys.NONE;
     if (!backoff.pause()) {
-      throw interrupted();
+      throw TransactionCommit.interrupted();
     }
   }
 

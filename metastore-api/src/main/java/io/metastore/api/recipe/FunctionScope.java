@@ -1,8 +1,9 @@
-package io.metastore.api.host;
+package io.metastore.api.recipe;
 
 import io.metastore.api.Operation;
 import io.metastore.api.Range;
 import io.metastore.api.Txn;
+import io.metastore.api.host.RecipeSlot;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -17,7 +18,7 @@ public final class FunctionScope {
   private FunctionScope() {}
 
   /** Runs the function of a transaction of a store. */
-  public static <T> T run(RecipeSlot store, Supplier<T> function) {
+  static <T> T run(RecipeSlot store, Supplier<T> function) {
     List<RecipeSlot> stores =
         STORES.isBound()
             ? Stream.concat(STORES.get().stream(), Stream.of(store)).toList()
@@ -26,7 +27,7 @@ public final class FunctionScope {
   }
 
   /** Runs a step that must not stop half way, such as the release of a lock. */
-  public static <T> T outside(Supplier<T> step) {
+  static <T> T outside(Supplier<T> step) {
     return STORES.isBound() ? ScopedValue.where(STORES, List.of()).call(step::get) : step.get();
   }
 

@@ -20,7 +20,8 @@ record ApplicationImports(List<ImportMark> marks, List<String> names, boolean ma
   static ApplicationImports of(ConfigurableEnvironment environment) {
     List<ImportMark> marks =
         environment.getPropertySources().stream()
-            .filter(source -> source instanceof ImportMark mark && !mark.ofProfiles())
+            .filter(
+                source -> source instanceof ImportMark mark && mark.rank() == ImportMark.Rank.PLAIN)
             .map(ImportMark.class::cast)
             .toList()
             .reversed();

@@ -34,7 +34,7 @@ import org.springframework.util.ClassUtils;
  * the same marks as the application's environment, and each part belongs to the next mark below it.
  */
 final class ConfigDataPass {
-  /** Location of {@link #files()}. No import can have it, as it is neither folder nor document. */
+  /** Location of {@link #files}. No import can have it, as it is neither folder nor document. */
   static final String FILE_LOCATION = ConfigImport.SCHEME + "file";
 
   /** Boot creates the resolvers itself, and its way to pass them objects differs in Boot 4. */
@@ -60,7 +60,7 @@ final class ConfigDataPass {
    * @throws SetupException if a document is malformed or missing; the message has no values
    */
   List<PropertyLayer> run(ConfigurableApplicationContext context) {
-    Map<String, Object> locations = importProperties("");
+    Map<String, Object> locations = importProperties("", false);
     locations.put("spring.config.location", "optional:" + FILE_LOCATION);
     ConfigurableEnvironment own = PassEnvironment.of(context.getEnvironment(), locations);
     List<PropertySource<?>> before = own.getPropertySources().stream().toList();
@@ -139,21 +139,26 @@ final class ConfigDataPass {
   /**
    * Returns a stand-in for each of the application's files that has imports. They are separate,
    * because Boot ranks some documents of profiles above all imports of the same file.
+   *
+   * @param late selects the imports that only a profile brings in, which Boot ranks differently
    */
-  List<ImportResource> files() {
+  List<ImportResource> files(boolean late) {
     return imports.marks().stream()
+        .filter(mark -> mark.isLate() == late)
         .map(ImportMark::file)
         .filter(file -> !file.isEmpty())
         .distinct()
-        .map(file -> new MapPropertySource(file, importProperties(file)))
+        .map(
+            file ->
+                new MapPropertySource(file + (late ? ", late" : ""), importProperties(file, late)))
         .map(source -> new ImportResource(source.getName(), List.of(source), false))
         .toList();
   }
 
-  private Map<String, Object> importProperties(String file) {
+  private Map<String, Object> importProperties(String file, boolean late) {
     Map<String, Object> properties = new HashMap<>();
     for (ImportMark mark : imports.marks()) {
-      if (mark.file().equals(file)) {
+      if (mark.file().equals(file) && mark.isLate() == late) {
         properties.put(
             "spring.config.import[" + properties.size() + "]", mark.location().location());
       }

@@ -1,5 +1,6 @@
 package io.metastore.spring.config;
 
+import io.metastore.spring.config.ImportMark.Rank;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -52,9 +53,19 @@ final class ImportResolver
       ConfigDataLocationResolverContext context,
       ConfigDataLocation location,
       @Nullable Profiles profiles) {
+    ConfigDataResource parent = context.getParent();
+    ImportMark mark = parent instanceof ImportResource own ? own.mark() : null;
+    if (mark != null) {
+      if (profiles == null) {
+        mark.resolved();
+        return List.of();
+      }
+      return List.of(
+          new ImportResource(new ImportMark(mark.location(), Rank.NESTED_PROFILES, mark.file())));
+    }
     ConfigDataPass pass = ConfigDataPass.running();
     if (pass != null && location.getValue().equals(ConfigDataPass.FILE_LOCATION)) {
-      return profiles == null ? pass.files() : List.of();
+      return pass.files(profiles != null);
     }
     String relative = relativePath(context, location);
     ConfigImport parsed =
@@ -62,10 +73,12 @@ final class ImportResolver
             relative != null ? relative : location.getNonPrefixedValue(ConfigImport.SCHEME).strip(),
             !location.isOptional());
     List<ImportResource> resources = new ArrayList<>();
-    ConfigDataResource parent = context.getParent();
-    if (pass == null || parent == null || pass.files().contains(parent)) {
-      ImportMark mark = new ImportMark(parsed, profiles != null, Objects.toString(parent, ""));
-      resources.add(new ImportResource(mark.getName(), List.of(mark), mark.ofProfiles()));
+    if (pass == null
+        || parent == null
+        || pass.files(false).contains(parent)
+        || pass.files(true).contains(parent)) {
+      Rank rank = profiles == null ? Rank.PLAIN : Rank.PROFILES;
+      resources.add(new ImportResource(new ImportMark(parsed, rank, Objects.toString(parent, ""))));
     }
     if (pass != null && profiles == null) {
       resources.addAll(pass.documents(parsed));

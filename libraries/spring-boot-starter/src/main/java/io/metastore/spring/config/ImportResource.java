@@ -19,6 +19,17 @@ final class ImportResource extends ConfigDataResource {
             : new ConfigData(parts);
   }
 
+  ImportResource(ImportMark mark) {
+    this(mark.getName(), List.of(mark), mark.rank() != ImportMark.Rank.PLAIN);
+  }
+
+  /** Returns null for a document. */
+  @Nullable ImportMark mark() {
+    return name.startsWith(ImportMark.PREFIX)
+        ? (ImportMark) data.getPropertySources().getFirst()
+        : null;
+  }
+
   ConfigData data() {
     return data;
   }

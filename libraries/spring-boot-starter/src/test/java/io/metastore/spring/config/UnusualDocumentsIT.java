@@ -10,13 +10,18 @@ import io.metastore.api.Metastore;
 import io.metastore.api.Put;
 import io.metastore.spring.store.EarlyStore;
 import io.metastore.spring.store.SetupException;
+import io.metastore.testkit.storage.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -74,6 +79,19 @@ final class UnusualDocumentsIT {
             "app: {a: more-prod, c: more-prod, d: more-prod}"),
         Map.of(
             PACKAGED,
+            prod,
+            "own/application-prod.yaml",
+            IMPORT,
+            "a/application.yaml",
+            "spring.config.import: db.yaml",
+            "a/application.properties",
+            "app.a=a",
+            "a/db.yaml",
+            "app.b: db",
+            "a/db-prod.yaml",
+            "app.a: db-prod"),
+        Map.of(
+            PACKAGED,
             "spring.profiles.active: prod,eu\n" + IMPORT,
             "a/application.yaml",
             "spring.profiles: {active: 'prod,eu', group.dev: db}\napp.a: 1"));
@@ -86,6 +104,51 @@ final class UnusualDocumentsIT {
     write(folder, Map.of(PACKAGED, IMPORT));
     write(folder, documents);
     assertEquals(values("file:", folder), values("metastore:", folder));
+  }
+
+  /**
+   * Random trees of imports. Each pair of documents has a property in common, so the values show
+   * the whole ranking.
+   */
+  @Test
+  void nestedImportsRankLikeFiles(@TempDir Path root) throws IOException {
+    Random random = Seed.random("UnusualDocumentsIT");
+    for (int round = 0; round < 40; round++) {
+      Map<String, String> documents = new TreeMap<>();
+      addTree(random, documents, "own/application", 0);
+      for (String name : List.copyOf(documents.keySet())) {
+        StringBuilder properties = new StringBuilder();
+        for (String other : documents.keySet()) {
+          String pair = name.compareTo(other) < 0 ? name + other : other + name;
+          properties.append("app.%s: %s\n".formatted(pair.replaceAll("\\W", "x"), name));
+        }
+        documents.put(name, properties + documents.get(name));
+      }
+      documents.compute(PACKAGED, (_, text) -> "spring.profiles.active: prod\n" + text);
+      Path folder = root.resolve("" + round);
+      write(folder, documents);
+      assertEquals(values("file:", folder), values("metastore:", folder), documents::toString);
+    }
+  }
+
+  /** Adds a document, perhaps its variant, and their imports. Those in s/ are stored. */
+  private static void addTree(Random random, Map<String, String> to, String name, int depth) {
+    for (String suffix : random.nextInt(3) > 0 ? List.of("", "-prod") : List.of("")) {
+      String path = name + suffix + ".yaml";
+      to.put(path, "");
+      List<String> imports = new ArrayList<>();
+      int count = depth == 0 ? 2 : depth < 3 && to.size() < 16 ? random.nextInt(3) : 0;
+      while (imports.size() < count) {
+        boolean stored = name.startsWith("s/") || random.nextBoolean();
+        String child = (stored ? "s/" : "f/") + to.size();
+        addTree(random, to, child, depth + 1);
+        imports.add((stored ? "${where}" : "file:${folder}") + child + ".yaml");
+      }
+      String part = random.nextInt(4) == 0 ? "---\nspring.config.activate.on-profile: prod\n" : "";
+      if (count > 0) {
+        to.put(path, part + "spring.config.import: " + String.join(",", imports) + "\n");
+      }
+    }
   }
 
   @ParameterizedTest
@@ -116,6 +179,7 @@ final class UnusualDocumentsIT {
     try (var context =
         application.run(
             "--spring.config.additional-location=file:" + folder + "/own/",
+            "--folder=" + folder + "/",
             "--where=" + scheme + folder + "/")) {
       return Binder.get(context.getEnvironment())
           .bind("app", Bindable.mapOf(String.class, Object.class))

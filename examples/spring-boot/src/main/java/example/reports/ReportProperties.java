@@ -5,7 +5,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 /** Settings that can change while the application runs. */
 @ConfigurationProperties("report")
 public class ReportProperties {
-  private volatile String title = "Sales";
+  private String title = "Sales";
 
   public String getTitle() {
     return title;

@@ -6,9 +6,14 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
+import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.properties.ConfigurationPropertiesBeans;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
@@ -17,7 +22,7 @@ import org.springframework.core.annotation.Order;
  * Spring Cloud's events, and the renewal of the {@code @RefreshScope} beans, after each change of
  * the imported configuration.
  */
-@AutoConfiguration
+@AutoConfiguration(before = ConfigurationPropertiesRebinderAutoConfiguration.class)
 @ConditionalOnClass(RefreshScope.class)
 @ConditionalOnBean(ImportedConfiguration.class)
 public final class RefreshScopeAutoConfiguration {
@@ -27,6 +32,22 @@ public final class RefreshScopeAutoConfiguration {
   RefreshScopeAutoConfiguration(ObjectProvider<RefreshScope> scopes, ApplicationContext context) {
     this.context = context;
     this.scopes = scopes;
+  }
+
+  /** The beans that Spring Cloud's own refresh binds in place, without those that we replace. */
+  @Bean
+  @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
+  static ConfigurationPropertiesBeans configurationPropertiesBeans(
+      ObjectProvider<ImportedConfiguration> imported) {
+    ImportedConfiguration imports = imported.getIfAvailable();
+    return new ConfigurationPropertiesBeans() {
+      @Override
+      public Object postProcessBeforeInitialization(Object bean, String name) {
+        return imports != null && imports.owns(name)
+            ? bean
+            : super.postProcessBeforeInitialization(bean, name);
+      }
+    };
   }
 
   /**
@@ -46,13 +67,13 @@ public final class RefreshScopeAutoConfiguration {
 
   /**
    * Spring Cloud's own refresh decrypts the application's files alone, and ranks the result above
-   * the store. This runs before Spring Cloud binds the beans again.
+   * the store. This runs before Spring Cloud binds the other beans again.
    */
   @EventListener
   @Order(Ordered.HIGHEST_PRECEDENCE)
-  void decrypt(EnvironmentChangeEvent event) {
-    if (context.equals(event.getSource())) {
-      context.getBean(ImportedConfiguration.class).decryptAgain();
+  void follow(EnvironmentChangeEvent event) {
+    if (context.equals(event.getSource()) || event.getKeys().equals(event.getSource())) {
+      context.getBean(ImportedConfiguration.class).followSpringCloud();
     }
   }
 }

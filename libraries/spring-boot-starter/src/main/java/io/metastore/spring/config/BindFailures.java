@@ -1,5 +1,6 @@
 package io.metastore.spring.config;
 
+import io.metastore.spring.store.SetupException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -9,16 +10,26 @@ import org.springframework.boot.context.properties.bind.validation.BindValidatio
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.NestedExceptionUtils;
-import org.springframework.core.env.PropertySources;
 import org.springframework.validation.FieldError;
 
 /** Descriptions of the binder's failures. Unlike Boot's, they have no values. */
 final class BindFailures {
   private BindFailures() {}
 
-  static String reason(BindException failure, PropertySources sources) {
+  static SetupException refusal(String subject, RuntimeException failure, BinderInput input) {
+    Throwable cause = failure;
+    while (!(cause instanceof BindException) && cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    return new SetupException(
+        cause instanceof BindException invalid
+            ? reason(invalid, input)
+            : subject + " fails with " + cause.getClass().getName() + ".",
+        "Correct the properties.");
+  }
+
+  private static String reason(BindException failure, BinderInput input) {
     List<String> reasons = new ArrayList<>();
     switch (NestedExceptionUtils.getMostSpecificCause(failure)) {
       case BindValidationException invalid ->
@@ -36,7 +47,7 @@ final class BindFailures {
       default ->
           reasons.add(
               failure.getName()
-                  + origin(failure.getName(), sources)
+                  + origin(failure.getName(), input)
                   + " is not a valid "
                   + failure.getTarget().getType());
     }
@@ -44,9 +55,9 @@ final class BindFailures {
   }
 
   /** Finds the origin of a property, which the validating handler removes from the failure. */
-  private static String origin(ConfigurationPropertyName name, PropertySources sources) {
+  private static String origin(ConfigurationPropertyName name, BinderInput input) {
     try {
-      for (ConfigurationPropertySource source : ConfigurationPropertySources.from(sources)) {
+      for (ConfigurationPropertySource source : input.sources()) {
         ConfigurationProperty property = source.getConfigurationProperty(name);
         if (property != null) {
           return " (" + property.getOrigin() + ")";

@@ -4,10 +4,12 @@ import io.metastore.api.KeyValue;
 import io.metastore.api.Metastore;
 import io.metastore.api.RangeResult;
 import io.metastore.spring.logging.LoggerLevels;
+import io.metastore.spring.store.AotBuild;
 import io.metastore.spring.store.MetastoreProperties;
 import io.metastore.spring.store.SetupException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,6 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
@@ -30,6 +33,10 @@ public final class ImportedConfiguration implements SmartLifecycle {
   private final ConfigurableApplicationContext context;
   private final ApplicationImports imports;
   private final LoggerLevels levelsBefore;
+
+  /** Null if the application does not follow the store. */
+  private final @Nullable BeanRefresh beans;
+
   private final AtomicLong applied = new AtomicLong();
   private final AtomicLong refused = new AtomicLong();
 
@@ -50,15 +57,17 @@ public final class ImportedConfiguration implements SmartLifecycle {
   private volatile boolean running;
 
   private ImportedConfiguration(
-      ConfigurableApplicationContext context, ApplicationImports imports) {
+      ConfigurableApplicationContext context, ApplicationImports imports, boolean follows) {
     this.context = context;
+    this.beans = follows ? new BeanRefresh(context) : null;
     this.imports = imports;
     this.levelsBefore = LoggerLevels.of(Binder.get(context.getEnvironment()));
   }
 
   /** Creates a configuration without imports. */
   static ImportedConfiguration empty(ConfigurableApplicationContext context) {
-    return new ImportedConfiguration(context, new ApplicationImports(List.of(), List.of(), true));
+    return new ImportedConfiguration(
+        context, new ApplicationImports(List.of(), List.of(), true), false);
   }
 
   /** Reads the imports, and adds their properties to the environment. */
@@ -67,7 +76,8 @@ public final class ImportedConfiguration implements SmartLifecycle {
       Metastore store,
       MetastoreProperties.Config settings) {
     ApplicationImports imports = ApplicationImports.of(context.getEnvironment());
-    ImportedConfiguration loaded = new ImportedConfiguration(context, imports);
+    boolean follows = settings.refresh() && !AotBuild.isRunning();
+    ImportedConfiguration loaded = new ImportedConfiguration(context, imports, follows);
     ImportedKeys keys = new ImportedKeys(location -> loaded.readFirst(store, location, settings));
     loaded.layers = loaded.read(keys);
     new ImportedSources(context, loaded.layers).applyTo(loaded.sources());
@@ -75,7 +85,7 @@ public final class ImportedConfiguration implements SmartLifecycle {
         "{} has {} properties for this application",
         imports,
         PropertyLayer.differences(List.of(), loaded.layers).size());
-    if (settings.refresh()) {
+    if (follows) {
       loaded.watch = new ImportWatch(store, imports, () -> loaded.prefixes, loaded::refresh);
     }
     return loaded;
@@ -142,11 +152,17 @@ public final class ImportedConfiguration implements SmartLifecycle {
       }
       changed = PropertyLayer.differences(layers, next);
       ImportedSources version = new ImportedSources(context, next);
-      Rebinding rebinding = Rebinding.prepare(context, version.appliedToCopyOf(sources()));
+      BinderInput input = BinderInput.of(version.appliedToCopyOf(sources()));
+      LoggerLevels formerLevels = LoggerLevels.of(Binder.get(context.getEnvironment()));
+      LoggerLevels levels = levels(input);
+      Runnable replacement =
+          Objects.requireNonNull(beans)
+              .prepare(input, action -> version.preview(sources(), action), true);
       version.applyTo(sources());
       layers = next;
       problem = null;
-      rebinding.apply();
+      replacement.run();
+      levels.replace(formerLevels, context);
     } catch (SetupException e) {
       throw e;
     } catch (Exception | Error e) {
@@ -162,6 +178,14 @@ public final class ImportedConfiguration implements SmartLifecycle {
     publish(new MetastoreConfigChangedEvent(changed, revision));
   }
 
+  private static LoggerLevels levels(BinderInput input) {
+    try {
+      return LoggerLevels.of(input.binder());
+    } catch (BindException e) {
+      throw BindFailures.refusal("A log level", e, input);
+    }
+  }
+
   private void publish(MetastoreConfigChangedEvent event) {
     try {
       context.publishEvent(event);
@@ -171,12 +195,23 @@ public final class ImportedConfiguration implements SmartLifecycle {
     }
   }
 
-  /** Decrypts the files and the imports together, after Spring Cloud has read the files again. */
-  public void decryptAgain() {
+  /** Returns true if Spring Cloud must not bind the object that is being initialized for a bean. */
+  public boolean owns(String bean) {
+    return beans != null && beans.owns(bean);
+  }
+
+  /**
+   * Follows a change that Spring Cloud has made in the environment: decrypts the files and the
+   * imports together, and replaces the beans whose properties have changed.
+   */
+  public void followSpringCloud() {
     changing.lock();
     try {
       if (Decryption.needsSpringCloud(sources(), layers)) {
         new ImportedSources(context, layers).applyTo(sources());
+      }
+      if (beans != null) {
+        beans.prepare(BinderInput.of(sources()), Runnable::run, false).run();
       }
     } finally {
       changing.unlock();

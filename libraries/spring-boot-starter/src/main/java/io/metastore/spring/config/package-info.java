@@ -7,7 +7,7 @@
  * <p>Profiles and tests choose the store, so the store cannot be open while Boot reads its files.
  * An import then only leaves marks among the property sources. Before the first bean is created,
  * {@code ImportListener} opens the store, and {@code ConfigDataPass} lets Boot read the documents.
- * Afterwards one thread repeats that pass for each change, and runs {@code Rebinding}.
+ * Afterwards one thread repeats that pass for each change, and runs {@code BeanRefresh}.
  *
  * <p>This package may use {@code store} and {@code logging}.
  *

@@ -1,7 +1,6 @@
 package io.metastore.spring.cloud;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.metastore.api.Metastore;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -40,10 +38,10 @@ final class CloudRefreshIT {
   private static final String IMPORT = "spring.config.import=metastore:";
   private static final String DOCUMENT = "/config/application.properties";
 
-  /** Properties that hold a resource, and note their title at each initialization. */
-  static class Shop implements InitializingBean, DisposableBean {
-    final Queue<String> titles = new ConcurrentLinkedQueue<>();
-    private volatile String title = "default";
+  /** Properties that count their initializations. */
+  static class Shop implements InitializingBean {
+    private String title = "default";
+    private int initializations;
 
     void setTitle(String title) {
       this.title = title;
@@ -51,11 +49,13 @@ final class CloudRefreshIT {
 
     @Override
     public void afterPropertiesSet() {
-      titles.add(title);
+      initializations++;
     }
 
     @Override
-    public void destroy() {}
+    public String toString() {
+      return title + " " + initializations;
+    }
   }
 
   static class Pool extends Shop implements AutoCloseable {
@@ -73,20 +73,6 @@ final class CloudRefreshIT {
 
     void setBanned(List<String> banned) {
       this.banned = banned;
-    }
-  }
-
-  /** Properties that nothing would initialize again. */
-  static class Gates extends Doors implements DisposableBean {
-    private final Queue<Object> events;
-
-    Gates(Queue<Object> events) {
-      this.events = events;
-    }
-
-    @Override
-    public void destroy() {
-      events.add("destroyed");
     }
   }
 
@@ -118,12 +104,6 @@ final class CloudRefreshIT {
       return new Doors();
     }
 
-    @Bean
-    @ConfigurationProperties("gates")
-    Gates gates() {
-      return new Gates(events);
-    }
-
     @EventListener
     void changed(EnvironmentChangeEvent event) {
       events.add(event.getKeys());
@@ -138,26 +118,24 @@ final class CloudRefreshIT {
   @Test
   void aChangeReachesSpringCloudsBeansAndListeners() {
     try (var context =
-        Applications.run(
-            Application.class, IMPORT, "metastore.embedded.storage=memory", "gates.colour=red")) {
+        Applications.run(Application.class, IMPORT, "metastore.embedded.storage=memory")) {
       Metastore store = context.getBean(Metastore.class);
       Queue<Object> events = context.getBean(Application.class).events;
       var balancer = context.getBean(LoadBalancerClientsProperties.class);
+      Object shop = context.getBean("shop");
       String hint = "spring.cloud.loadbalancer.hint.orders";
 
       store.put(DOCUMENT, "shop.title=new\npool.title=new\n" + hint + "=east");
       Await.until("the refresh", () -> events.contains("scope"));
+      assertEquals("new 1", shop.toString());
       assertEquals("east", balancer.getHint().get("orders"));
       assertEquals(List.of(Set.of("shop.title", "pool.title", hint), "scope"), List.copyOf(events));
 
       store.delete(DOCUMENT);
       Await.until("the second refresh", () -> events.size() == 4);
       assertNull(balancer.getHint().get("orders"));
-      assertEquals(
-          List.of("default", "new", "default"),
-          List.copyOf(context.getBean("shop", Shop.class).titles));
-      assertEquals(1, context.getBean("other", Shop.class).titles.size());
-      assertEquals(1, context.getBean("pool", Shop.class).titles.size());
+      assertEquals("default 1", shop.toString());
+      assertEquals("default 1", context.getBean("pool").toString());
 
       store.put(DOCUMENT, "doors.banned=thief");
       Await.until("the third refresh", () -> events.size() == 6);
@@ -165,12 +143,29 @@ final class CloudRefreshIT {
       store.put(DOCUMENT, "doors.banned=thief\ndoors.colour=red");
       Await.until("the fourth refresh", () -> events.size() == 8);
       assertEquals("thief", reader.next(), "a list is not filled again under its reader");
+    }
+  }
 
-      events.clear();
-      store.put(DOCUMENT, "gates.banned=thief");
-      Await.until("the fifth refresh", () -> events.contains("scope"));
-      assertEquals(List.of("thief"), context.getBean(Gates.class).getBanned());
-      assertFalse(events.contains("destroyed"));
+  @Test
+  void springCloudsOwnRefreshReplacesBeansAndBindsTheOthers(@TempDir Path folder)
+      throws IOException {
+    Path file = Files.writeString(folder.resolve("own.properties"), IMPORT + "\ndoors.banned=a");
+    try (var context =
+        Applications.run(
+            Application.class,
+            "spring.config.import=file:" + file,
+            "metastore.embedded.storage=memory")) {
+      Object shop = context.getBean("shop");
+      Doors doors = context.getBean(Doors.class);
+      Files.writeString(file, IMPORT + "\nshop.title=file\npool.title=file");
+      context.getBean(ContextRefresher.class).refresh();
+      assertEquals("file 1", shop.toString());
+      assertEquals(List.of(), doors.getBanned());
+      assertEquals("default 1", context.getBean("other").toString());
+      assertEquals("file 2", context.getBean("pool").toString());
+
+      context.getBean(Metastore.class).put(DOCUMENT, "shop.title=stored");
+      Await.until("the stored title", () -> shop.toString().equals("stored 1"));
     }
   }
 
@@ -194,7 +189,7 @@ final class CloudRefreshIT {
       context.getBean(Metastore.class).put(DOCUMENT, "shop.title=newer\nstored=" + cipher);
       Await.until("the change", () -> context.getBean(ImportedConfiguration.class).applied() > 0);
       context.getBean(ContextRefresher.class).refresh();
-      assertEquals("newer", context.getBean("shop", Shop.class).title);
+      assertEquals("newer 1", context.getBean("shop").toString());
       assertEquals("secret", environment.getProperty("stored"));
       assertEquals("secret", environment.getProperty("packaged"));
     }

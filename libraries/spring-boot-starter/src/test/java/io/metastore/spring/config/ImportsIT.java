@@ -3,7 +3,6 @@ package io.metastore.spring.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,24 +14,19 @@ import io.metastore.api.Txn;
 import io.metastore.spring.store.EarlyStore;
 import io.metastore.spring.store.SetupException;
 import io.metastore.testkit.Await;
-import jakarta.annotation.PostConstruct;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Bean;
 
 /** Imports and beans for which Boot's files are no oracle. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -41,27 +35,21 @@ final class ImportsIT {
   private static final Metastore STORE =
       Metastore.inMemory().withRequestTimeout(Duration.ofMinutes(2)).open();
 
-  /** Bean with a dependency, and with state that does not come from properties. */
   @ConfigurationProperties("db")
   static class Database {
-    final ReentrantLock lock = new ReentrantLock();
-    final AtomicInteger starts;
-    volatile int calls;
-    volatile String id = "";
-    volatile String password = "";
+    private String id = "";
+    private String password = "";
 
-    @Autowired
-    Database(AtomicInteger starts) {
-      this.starts = starts;
-    }
-
-    @PostConstruct
-    void start() {
-      starts.incrementAndGet();
+    String getId() {
+      return id;
     }
 
     void setId(String id) {
       this.id = id;
+    }
+
+    String getPassword() {
+      return password;
     }
 
     void setPassword(String password) {
@@ -70,12 +58,7 @@ final class ImportsIT {
   }
 
   @EnableConfigurationProperties(Database.class)
-  static class Application {
-    @Bean
-    AtomicInteger starts() {
-      return new AtomicInteger();
-    }
-  }
+  static class Application {}
 
   @BeforeEach
   void emptyTheStore() {
@@ -131,15 +114,15 @@ final class ImportsIT {
       Await.until("a refusal", () -> imports.problems().toString().contains("/shared/db.yaml"));
 
       change(context, Put.of("/shared/db.yaml", "db.password: first"));
-      assertEquals("first", database.password);
+      assertEquals("first", database.getPassword());
       change(
           context,
           Put.of("/shared/db.yaml", "db.password: ${secret}"),
           Put.of(DOCUMENT, nested + "secret=second"));
-      assertEquals("second", database.password);
+      assertEquals("second", database.getPassword());
 
       change(context, Put.of(DOCUMENT, ""));
-      assertEquals("", database.password);
+      assertEquals("", database.getPassword());
       assertEquals(List.of(3L, 1L), List.of(imports.applied(), imports.refused()));
     }
   }
@@ -175,21 +158,16 @@ final class ImportsIT {
   }
 
   @Test
-  void changeLeavesRandomValuesAndTheOwnStateOfABean(CapturedOutput log) {
+  void randomValueIsDrawnAgainOnlyWhenItsBeanChanges() {
     STORE.put(DOCUMENT, "db.id=${random.uuid}");
     try (ConfigurableApplicationContext context = start(Application.class, "metastore:")) {
       Database database = context.getBean(Database.class);
-      ReentrantLock lock = database.lock;
-      String id = database.id;
-      database.calls = 7;
+      String id = database.getId();
+      change(context, Put.of("/config/application/other", "1"));
+      assertEquals(id, database.getId());
       change(context, Put.of("/config/application/db.password", "${random.uuid}"));
-      assertEquals(id, database.id);
-      assertEquals(id.length(), database.password.length());
-      assertNotEquals(id, database.password);
-      assertSame(lock, database.lock);
-      assertEquals(7, database.calls);
-      assertEquals(1, database.starts.get());
-      assertTrue(log.getAll().contains("is not initialized again"));
+      assertEquals(id.length(), database.getPassword().length());
+      assertNotEquals(id, database.getId());
     }
   }
 }

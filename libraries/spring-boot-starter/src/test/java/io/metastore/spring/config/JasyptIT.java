@@ -32,7 +32,7 @@ final class JasyptIT {
       Database database = context.getBean(Database.class);
       store.put(PASSWORD, "ENC(" + context.getBean(StringEncryptor.class).encrypt("secret") + ")");
       Await.until("the password", () -> imports.applied() == 1);
-      assertEquals("secret", database.password);
+      assertEquals("secret", database.getPassword());
       store.put("/config/application/other", "1");
       Await.until("another change", () -> imports.applied() == 2);
       assertEquals("secret", context.getEnvironment().getProperty("db.password"));
@@ -42,7 +42,7 @@ final class JasyptIT {
       String problem = imports.problems().getFirst();
       assertEquals("db.password", problem.substring(0, problem.indexOf(' ')));
       assertFalse(problem.contains("damaged"), problem);
-      assertEquals("secret", database.password);
+      assertEquals("secret", database.getPassword());
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.metastore.spring.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Delete;
@@ -76,6 +75,12 @@ final class SameAsFilesIT {
     @Override
     public void addBefore(String name, PropertySource<?> source) {
       super.addBefore(name, source);
+      reader.run();
+    }
+
+    @Override
+    public void replace(String name, PropertySource<?> source) {
+      super.replace(name, source);
       reader.run();
     }
 
@@ -158,19 +163,21 @@ final class SameAsFilesIT {
     private boolean change(ConfigurableApplicationContext context) throws IOException {
       ShopProperties shop = context.getBean(ShopProperties.class);
       ImportedConfiguration imports = context.getBean(ImportedConfiguration.class);
-      ShopProperties.Server main = shop.getMain();
       Map<String, String> before = state(context);
       Map<String, String> formerDocuments = documents;
       Map<String, String> formerSingles = singles;
       Txn change = nextDocuments(0.15);
       Map<String, String> withFiles = stateWithFiles();
       boolean valid = !withFiles.containsKey(REFUSED);
-      Map<String, String> expected = new TreeMap<>(valid ? withFiles : before);
-      // A record keeps its values.
-      expected.put("fixed", before.get("fixed"));
+      Map<String, String> expected = valid ? withFiles : before;
 
       Set<Map.Entry<String, String>> seen = ConcurrentHashMap.newKeySet();
-      Runnable reader = () -> seen.addAll(values(context, shop).entrySet());
+      Set<Map<String, String>> wholes = ConcurrentHashMap.newKeySet();
+      Runnable reader =
+          () -> {
+            seen.addAll(values(context, shop).entrySet());
+            wholes.add(shop.state());
+          };
       sources.reader = reader;
       long applied = imports.applied();
       whileReading(
@@ -182,7 +189,10 @@ final class SameAsFilesIT {
           });
       assertEquals(valid, imports.problems().isEmpty(), () -> imports.problems() + describe());
       assertEquals(expected, state(context), this::describe);
-      assertSame(main, shop.getMain());
+      assertEquals(shop.state(), context.getBean(ShopProperties.class).state());
+      wholes.removeIf(it -> before.entrySet().containsAll(it.entrySet()));
+      wholes.removeIf(it -> expected.entrySet().containsAll(it.entrySet()));
+      assertEquals(Set.of(), wholes, () -> "half-made beans" + describe());
       seen.removeAll(before.entrySet());
       seen.removeAll(expected.entrySet());
       assertEquals(Set.of(), seen, () -> "half-made values" + describe());

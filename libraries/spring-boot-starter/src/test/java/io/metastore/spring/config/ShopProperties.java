@@ -14,7 +14,7 @@ import org.springframework.validation.annotation.Validated;
 
 /** Properties in the many styles in which applications write them. */
 @Validated
-final class ShopProperties {
+class ShopProperties {
   record Login(@Nullable String host, @Nullable String user) {}
 
   /** Nested object without an equals method. */
@@ -57,7 +57,8 @@ final class ShopProperties {
   @Name("default")
   private volatile @Nullable String fallback;
 
-  @Min(1) private volatile int maxSize = 1;
+  @Min(1)
+  private volatile int maxSize = 1;
 
   @PostConstruct
   void derive() {

@@ -1,78 +1,51 @@
 package io.metastore.spring.config;
 
+import static io.metastore.spring.config.StoredApplication.start;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.api.Metastore;
-import io.metastore.spring.store.EarlyStore;
-import io.metastore.testkit.Await;
 import jakarta.annotation.PostConstruct;
+import jakarta.validation.ConstraintViolationException;
+import jakarta.validation.constraints.Size;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.SpringApplication;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.actuate.context.properties.ConfigurationPropertiesReportEndpoint;
+import org.springframework.boot.actuate.endpoint.Show;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+import org.springframework.validation.annotation.Validated;
+import org.springframework.validation.beanvalidation.MethodValidationPostProcessor;
 import tools.jackson.databind.ObjectMapper;
 
-/** Changes of beans that do more than hold values. */
-@ExtendWith(OutputCaptureExtension.class)
+/** Changes of beans that do more than hold values, as those who hold their proxies see them. */
 final class UnusualBeansIT {
-  private static final String DOCUMENT = "/config/application.yaml";
-  private static final Metastore STORE =
-      Metastore.inMemory().withRequestTimeout(Duration.ofMinutes(2)).open();
-
-  @EnableConfigurationProperties
-  static class Binding {}
-
-  @AfterAll
-  static void closeTheStore() {
-    STORE.close();
-  }
-
-  private static ConfigurableApplicationContext start(Class<?> bean, String document) {
-    STORE.put(DOCUMENT, document);
-    SpringApplication application = new SpringApplication(Binding.class, bean);
-    application.addInitializers(new EarlyStore(STORE)::register);
-    return application.run("--spring.config.import=metastore:");
-  }
-
-  /** Returns the reasons for a refusal. */
-  private static List<String> change(ConfigurableApplicationContext context, String document) {
-    ImportedConfiguration imports = context.getBean(ImportedConfiguration.class);
-    long before = imports.applied() + imports.refused();
-    STORE.put(DOCUMENT, document);
-    Await.until("an outcome", () -> imports.applied() + imports.refused() > before);
-    return imports.problems();
-  }
-
-  private static void assertLikeANewStart(Class<?> bean, String first, String second) {
-    try (ConfigurableApplicationContext context = start(bean, first)) {
-      assertEquals(List.of(), change(context, second));
-      try (ConfigurableApplicationContext fresh = start(bean, second)) {
-        assertEquals(fresh.getBean(bean).toString(), context.getBean(bean).toString());
-      }
+  private static void assertLikeANewStart(Class<?> type, String first, String second) {
+    try (var app = start(first, type);
+        var fresh = start(second, type)) {
+      Object held = app.bean(type);
+      app.change(second);
+      assertEquals(fresh.bean(type).toString(), held.toString());
     }
   }
 
@@ -167,19 +140,12 @@ final class UnusualBeansIT {
 
   @ConfigurationProperties("app")
   static class Workers {
-    static final AtomicInteger STARTS = new AtomicInteger();
-
     private final ScheduledThreadPoolExecutor pool = new ScheduledThreadPoolExecutor(1);
     private final List<String> queues = new ArrayList<>();
     private @Nullable Login login;
     private long timeout;
 
     record Login(String user, String password) {}
-
-    @PostConstruct
-    void start() {
-      STARTS.incrementAndGet();
-    }
 
     void setThreads(int threads) {
       pool.setCorePoolSize(threads);
@@ -211,17 +177,6 @@ final class UnusualBeansIT {
         "app: {threads: 3, timeout: 6, queues: [b], login: {user: u, password: q}}");
   }
 
-  @Test
-  void beanWithThreadsIsNotStartedAgain() {
-    try (ConfigurableApplicationContext context = start(Workers.class, "app.queues: [a]")) {
-      int starts = Workers.STARTS.get();
-      List<String> queues = context.getBean(Workers.class).getQueues();
-      change(context, "app.queues: [b]");
-      assertEquals(starts, Workers.STARTS.get());
-      assertEquals(List.of("a"), queues, "a list is not filled again under its reader");
-    }
-  }
-
   @ConfigurationProperties("app")
   static class KeyFile {
     private Path file = Path.of("");
@@ -235,30 +190,29 @@ final class UnusualBeansIT {
     void read() throws IOException {
       key = Files.readString(file);
     }
+
+    String key() {
+      return key;
+    }
   }
 
   @Test
   void formerValueThatHasBecomeInvalidCanBeReplaced(@TempDir Path folder) throws IOException {
     Path first = Files.writeString(folder.resolve("first"), "1");
     Path second = Files.writeString(folder.resolve("second"), "2");
-    try (ConfigurableApplicationContext context = start(KeyFile.class, "app.file: " + first)) {
+    try (var app = start("app.file: " + first, KeyFile.class)) {
+      KeyFile held = app.bean(KeyFile.class);
       Files.delete(first);
-      assertEquals(List.of(), change(context, "app.file: " + second));
-      assertEquals("2", context.getBean(KeyFile.class).key);
+      app.change("app.file: " + second);
+      assertEquals("2", held.key());
     }
   }
 
   @ConfigurationProperties("app")
   static class Global {
-    static final AtomicReference<String> PUBLISHED = new AtomicReference<>("");
     static volatile @Nullable Global instance;
 
     private String name = "";
-
-    @SuppressWarnings("StaticAssignmentInConstructor") // as applications do it
-    Global() {
-      instance = this;
-    }
 
     void setName(String name) {
       this.name = name;
@@ -266,43 +220,156 @@ final class UnusualBeansIT {
 
     @PostConstruct
     void publish() {
-      PUBLISHED.set(name);
+      instance = this;
       if (name.equals("bad")) {
         throw new IllegalArgumentException("a bad name");
       }
     }
-  }
 
-  @Test
-  void staticFieldKeepsPointingToTheBean() {
-    try (ConfigurableApplicationContext context = start(Global.class, "app.name: a")) {
-      change(context, "app.name: b");
-      assertSame(context.getBean(Global.class), Global.instance);
+    @Override
+    public String toString() {
+      return name;
     }
   }
 
   @Test
-  void refusalUndoesWhatAnInitializerHasPublished() {
-    try (ConfigurableApplicationContext context = start(Global.class, "app.name: a")) {
-      assertEquals(1, change(context, "app.name: bad").size());
-      assertEquals("a", Global.PUBLISHED.get());
+  void staticFieldFollowsAChangeButNotARefusedOne() {
+    try (var app = start("app.name: a", Global.class)) {
+      app.change("app.name: b");
+      assertEquals("b", String.valueOf(Global.instance));
+      app.refuse("app.name: bad");
+      assertEquals("b", String.valueOf(Global.instance));
     }
   }
 
-  @Configuration
-  static class WithInitMethod {
-    @Bean(initMethod = "toString")
-    Indirect indirect() {
-      return new Indirect();
+  /** Has fields that its package may use, but does not. */
+  @ConfigurationProperties("app")
+  static class Remembering {
+    final Map<String, Boolean> answers = new HashMap<>();
+    List<String> allowed = List.of();
+
+    void setAllowed(List<String> names) {
+      allowed = names;
+      answers.clear();
+    }
+
+    boolean allows(String name) {
+      return answers.computeIfAbsent(name, allowed::contains);
+    }
+  }
+
+  /** Has a field that {@link UnproxiedBeansIT} reads. */
+  @ConfigurationProperties("app")
+  static class OpenField {
+    int size;
+
+    void setSize(int size) {
+      this.size = size;
     }
   }
 
   @Test
-  void initMethodThatDoesNotRunAgainGetsAWarning(CapturedOutput log) {
-    try (ConfigurableApplicationContext context = start(WithInitMethod.class, "app.timeout: 1")) {
-      change(context, "app.timeout: 2");
-      assertTrue(context.getBean(Indirect.class).toString().startsWith("2 "));
-      assertTrue(log.getAll().contains("indirect has new values, but is not initialized again"));
+  void whatABeanHasRememberedGoesWithIt() {
+    try (var app = start("app.allowed: [alice, bob]", Remembering.class)) {
+      Remembering held = app.bean(Remembering.class);
+      assertTrue(held.allows("alice"));
+      app.change("app.allowed: [bob]");
+      assertFalse(held.allows("alice"));
+    }
+  }
+
+  @ConfigurationProperties("app")
+  public static class Immutable {
+    private final List<String> names;
+
+    public Immutable(List<String> names) {
+      this.names = names;
+    }
+
+    public List<String> getNames() {
+      return names;
+    }
+
+    Immutable self() {
+      return this;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Immutable that && names.equals(that.names);
+    }
+
+    @Override
+    public int hashCode() {
+      return names.hashCode();
+    }
+  }
+
+  @EnableConfigurationProperties(Immutable.class)
+  static class WithImmutable {}
+
+  @Test
+  void proxyOfAConstructorBoundClassKeepsItsIdentityAndCanBeSerialized() {
+    try (var app = start("app.names: [a, b]", WithImmutable.class)) {
+      Immutable held = app.bean(Immutable.class).self();
+      Set<Immutable> set = new HashSet<>(List.of(held));
+      app.change("app.names: [c]");
+      assertEquals("{\"names\":[\"c\"]}", new ObjectMapper().writeValueAsString(held));
+      assertTrue(set.contains(app.bean(Immutable.class)));
+
+      var endpoint = new ConfigurationPropertiesReportEndpoint(List.of(), Show.ALWAYS);
+      endpoint.setApplicationContext(app.context());
+      var report = endpoint.configurationPropertiesWithPrefix("app").getContexts().values();
+      assertEquals(
+          List.of(Map.of("names", List.of("c"))),
+          report.stream()
+              .flatMap(context -> context.getBeans().values().stream())
+              .map(bean -> bean.getProperties())
+              .toList());
+    }
+  }
+
+  interface Greeter {
+    String greet(@Size(max = 3) String name);
+  }
+
+  @Validated
+  @ConfigurationProperties("app")
+  static class Checked implements Greeter {
+    private String word = "";
+
+    void setWord(String word) {
+      this.word = word;
+    }
+
+    @Override
+    public String greet(@Size(max = 3) String name) {
+      return word + name;
+    }
+  }
+
+  static class WithAspect {
+    @Bean
+    static MethodValidationPostProcessor aspect(Environment environment) {
+      MethodValidationPostProcessor aspect = new MethodValidationPostProcessor();
+      aspect.setProxyTargetClass(environment.getRequiredProperty("subclass", Boolean.class));
+      return aspect;
+    }
+
+    @Bean
+    Greeter greeter() {
+      return new Checked();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void beanWithAnAspectKeepsIt(boolean subclass) {
+    try (var app = start("{app.word: a, subclass: " + subclass + "}", WithAspect.class)) {
+      Greeter held = app.bean(Greeter.class);
+      app.change("{app.word: b, subclass: " + subclass + "}");
+      assertEquals("bx", held.greet("x"));
+      assertThrows(ConstraintViolationException.class, () -> held.greet("long"));
     }
   }
 }

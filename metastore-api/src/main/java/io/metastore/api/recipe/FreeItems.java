@@ -2,6 +2,8 @@ package io.metastore.api.recipe;
 
 import io.metastore.api.Bytes;
 import io.metastore.api.Metastore;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.UnavailableException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +30,8 @@ final class FreeItems {
 
   private static final long DELAY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
 
+  private static final long UNANSWERED = Long.MAX_VALUE;
+
   // Wakes one waiting worker, who wakes the next one on leaving.
   private final Semaphore activity = new Semaphore(0);
   private final ReentrantLock lock = new ReentrantLock();
@@ -40,7 +44,14 @@ final class FreeItems {
   private volatile long claimNanos;
 
   FreeItems(WorkKeys keys) {
-    window = new ItemWindow(keys, activity::release);
+    window = new ItemWindow(keys, activity::release, this::forgetAnswered);
+  }
+
+  /**
+   * A read shows the results of all answered claims, even if a restore has lowered the revision.
+   */
+  private void forgetAnswered() {
+    chosen.values().removeIf(known -> known != UNANSWERED);
   }
 
   /**
@@ -48,7 +59,7 @@ final class FreeItems {
    *
    * @return empty if the store had no free item after that time
    */
-  Optional<Bytes> choose(Metastore store, long nanos) throws InterruptedException {
+  Optional<Bytes> choose(RecipeHost store, long nanos) throws InterruptedException {
     long start = System.nanoTime();
     double share = ThreadLocalRandom.current().nextDouble();
     // Since the start. Negative while no item is free.
@@ -57,11 +68,14 @@ final class FreeItems {
       while (true) {
         long elapsed = System.nanoTime() - start;
         long wait = nanos - elapsed;
-        lock.lockInterruptibly();
+        // During an outage, each worker ahead holds the lock for a whole timeout.
+        if (!lock.tryLock(Math.max(wait, store.timeout().toNanos()), TimeUnit.NANOSECONDS)) {
+          throw new UnavailableException(ErrorCode.TIMEOUT, "the queue was not read in time");
+        }
         try {
           double slots = spread;
           int slot = (int) (share * slots);
-          List<Bytes> free = firstFree(store, slot + 1, wait <= 0);
+          List<Bytes> free = firstFree(store.wholeStore(), slot + 1, wait <= 0);
           if (free.isEmpty()) {
             freeSince = -1;
           } else {
@@ -83,7 +97,7 @@ final class FreeItems {
   }
 
   private Optional<Bytes> reserve(Bytes id) {
-    chosen.put(id, Long.MAX_VALUE);
+    chosen.put(id, UNANSWERED);
     return Optional.of(id);
   }
 

@@ -29,6 +29,7 @@ final class ItemWindow {
 
   private final WorkKeys keys;
   private final Runnable onActivity;
+  private final Runnable beforeLoad;
   private final NavigableSet<Bytes> items = new TreeSet<>();
   private final Set<Bytes> claims = new HashSet<>();
   // The last id that the window covers; null if it covers the whole queue.
@@ -41,10 +42,12 @@ final class ItemWindow {
    * Creates an empty window.
    *
    * @param onActivity runs when {@link #follow} may find a change
+   * @param beforeLoad runs before the window is read from the store
    */
-  ItemWindow(WorkKeys keys, Runnable onActivity) {
+  ItemWindow(WorkKeys keys, Runnable onActivity, Runnable beforeLoad) {
     this.keys = keys;
     this.onActivity = onActivity;
+    this.beforeLoad = beforeLoad;
   }
 
   /** Takes the events that have arrived, and reads on if fewer items than wanted are free. */
@@ -70,6 +73,7 @@ final class ItemWindow {
 
   /** Reads the window from the store, with some more items than usual. */
   void load(Metastore store, int more) {
+    beforeLoad.run();
     Range first = Range.of(keys.allItems()).keysOnly().limit((long) ITEMS + claims.size() + more);
     TxnResult read =
         store.txn(Txn.when().then(first, Range.of(Keys.prefix(keys.claims())).keysOnly()));

@@ -68,7 +68,7 @@ record LeasedWorkQueue<T>(RecipeHost store, WorkKeys keys, Codec<T> codec, Durat
       while (true) {
         long left = nanos - (System.nanoTime() - start);
         try {
-          Optional<Bytes> id = use.items().choose(store.wholeStore(), left);
+          Optional<Bytes> id = use.items().choose(store, left);
           Optional<Item<T>> item = id.flatMap(chosen -> claim(use.items(), chosen));
           if (id.isEmpty() || item.isPresent()) {
             return item;

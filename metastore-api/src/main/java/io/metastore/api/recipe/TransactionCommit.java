@@ -159,7 +159,8 @@ final class TransactionCommit {
     // The refusal does not say which condition has failed.
     for (List<Compare> some :
         run.required().stream().gather(Gatherers.windowFixed(ReadSet.OPERATIONS_MAX)).toList()) {
-      send(some, List.of());
+      // Without a read, a member that lags would answer from its own state.
+      send(some, List.of(Range.of(some.getFirst().keys()).countOnly()));
     }
     return new Verdict(false, KnownKeys.NONE);
   }

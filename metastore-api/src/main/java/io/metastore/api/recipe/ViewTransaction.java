@@ -134,6 +134,8 @@ record ViewTransaction(RecipeHost view, TransactionRun run) implements Transacti
   @Override
   public void deleteAll(TypedKeys<?> keys) {
     CodedKeys<?> coded = own(keys);
+    // The delete refuses an empty prefix, unless a namespace bounds it.
+    var _ = Delete.of(coded.store().wholeKeys(Keys.prefix(coded.prefix())));
     run.delete(coded.store().wholeKeys(coded.all()));
   }
 

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Codec;
+import io.metastore.api.Compare;
 import io.metastore.api.Metastore;
 import io.metastore.api.Transaction;
+import io.metastore.api.TxnResult;
 import io.metastore.api.TypedKeys;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
@@ -20,8 +22,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -219,6 +223,53 @@ final class TransactionFailuresTest {
     holdTurn(
         () -> TransactionContract.onAnotherThread(() -> store.transactWithoutResult(this::append)));
     assertEquals("++", text());
+  }
+
+  @Test
+  void otherTasksOfAForkJoinPoolDoNotRunInsideTheFunction() {
+    int tasks = 50;
+    try (ForkJoinPool pool = new ForkJoinPool(1)) {
+      Runnable task = () -> real.transactWithoutResult(this::append);
+      // Tasks that a thread of the pool starts are in that thread's own queue.
+      CompletableFuture.supplyAsync(
+              () ->
+                  IntStream.range(0, tasks)
+                      .mapToObj(_ -> CompletableFuture.runAsync(task, pool))
+                      .toList(),
+              pool)
+          .join()
+          .forEach(CompletableFuture::join);
+    }
+    assertEquals(tasks, text().length());
+  }
+
+  @Test
+  void memberThatLagsDoesNotTurnAConflictOfALargeCommitIntoAFailedCondition() {
+    real.put("/required", "");
+    // A member answers a transaction without operations from its own state.
+    script.answerAll(txn -> txn.success().isEmpty(), new TxnResult(1, false, List.of()));
+    store.transactWithoutResult(
+        tx -> {
+          tx.require(Compare.exists("/required"));
+          append(tx);
+          IntStream.range(0, 200).forEach(id -> tx.put("/many/" + id, ""));
+          if (runs.get() == 1) {
+            real.put("/text", "rival");
+          }
+        });
+    assertEquals("rival+", text());
+  }
+
+  @Test
+  void typedKeysWithAnEmptyPrefixDoNotDeleteTheWholeStore() {
+    real.put("/text", "kept");
+    real.put("/table/a", "");
+    assertThrows(
+        IllegalArgumentException.class,
+        () -> real.transactWithoutResult(tx -> tx.deleteAll(real.typed("", Codec.TEXT))));
+    real.transactWithoutResult(tx -> tx.deleteAll(real.namespace("/table/").typed("", Codec.TEXT)));
+    assertEquals(Optional.empty(), real.get("/table/a"));
+    assertEquals("kept", text());
   }
 
   @Test

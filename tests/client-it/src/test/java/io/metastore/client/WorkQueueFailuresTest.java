@@ -14,10 +14,13 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.testkit.Await;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -68,6 +71,34 @@ final class WorkQueueFailuresTest {
   void pollDoesNotCallAnUnreachableQueueEmpty() {
     script.next("txn", failing(ErrorCode.NO_LEADER));
     assertThrows(UnavailableException.class, () -> queueOf(script.store()).poll(Duration.ZERO));
+  }
+
+  @Test
+  void pollDoesNotWaitForTheReadsOfOtherWorkersDuringAnOutage() throws Exception {
+    WorkQueue<Long> queue = queueOf(script.store());
+    FutureTask<UnavailableException> second =
+        new FutureTask<>(
+            () -> assertThrows(UnavailableException.class, () -> queue.poll(Duration.ZERO)));
+    script.next(
+        "txn",
+        call -> {
+          script.next("timeout", _ -> Duration.ofMillis(1));
+          Thread.ofPlatform().daemon().start(second);
+          var _ = second.get(1, TimeUnit.MINUTES);
+          return call.call();
+        });
+    assertTrue(queue.poll(Duration.ZERO).isEmpty());
+  }
+
+  @Test
+  void claimFromBeforeARestoreHidesNoItem() throws Exception {
+    queueOf(real).offer(7L);
+    script.next("txn", Callable::call);
+    // The answer has a revision that the restored store has not reached.
+    script.next("txn", call -> new TxnResult(Long.MAX_VALUE / 2, false, List.of()));
+    try (var item = queueOf(script.store()).poll(Duration.ZERO).orElseThrow()) {
+      assertEquals(7, item.value());
+    }
   }
 
   @Test

@@ -10,6 +10,8 @@ import io.metastore.protocol.logging.LogLine;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +38,7 @@ final class Responses {
    */
   static <T> T awaitWrite(CompletableFuture<T> answer, Duration timeout) {
     try {
-      return answer.get(timeout.plus(GRACE).toNanos(), TimeUnit.NANOSECONDS);
+      return get(answer, timeout.plus(GRACE).toNanos());
     } catch (ExecutionException e) {
       if (e.getCause() instanceof MetastoreException failure) {
         throw failure.withCallerTrace();
@@ -48,6 +50,22 @@ final class Responses {
       Thread.currentThread().interrupt();
       throw Failures.withCause(MetastoreException.of(ErrorCode.CANCELED), e);
     }
+  }
+
+  /**
+   * Waits like {@link CompletableFuture#get}, which on a thread of a fork-join pool runs other
+   * tasks meanwhile. Those would count as part of the caller's transaction, and would share its
+   * locks.
+   */
+  private static <T> T get(CompletableFuture<T> answer, long nanos)
+      throws ExecutionException, InterruptedException, TimeoutException {
+    if (ForkJoinTask.inForkJoinPool()) {
+      // Unlike a latch, a phaser lets the pool replace the waiting thread.
+      Phaser done = new Phaser(1);
+      var _ = answer.whenComplete((result, failure) -> done.arrive());
+      done.awaitAdvanceInterruptibly(0, nanos, TimeUnit.NANOSECONDS);
+    }
+    return answer.get(nanos, TimeUnit.NANOSECONDS);
   }
 
   private static MetastoreException unexpected(@Nullable Throwable failure) {

@@ -205,7 +205,7 @@
               <groups combine.self="override"/>
               <excludedGroups combine.self="override"/>
               <includes>**/*Test,**/*IT</includes>
-              <!-- ShedLock's provider uses nothing of Spring, and Jasypt does not run on Boot 4.2. -->
+              <!-- ShedLock's provider uses nothing of Spring, and this version of Jasypt does not run on Boot 4.2. -->
               <excludes>**/ShedLockIT,**/JasyptIT</excludes>
               <reportsDirectory>${project.build.directory}/boot-4</reportsDirectory>
               <systemPropertyVariables>

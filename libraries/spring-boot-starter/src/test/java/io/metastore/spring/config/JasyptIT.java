@@ -9,10 +9,10 @@ import io.metastore.spring.Applications;
 import io.metastore.spring.config.ImportsIT.Database;
 import io.metastore.spring.store.EarlyStore;
 import io.metastore.testkit.Await;
-import org.jasypt.encryption.StringEncryptor;
 import org.junit.jupiter.api.Test;
+import org.springframework.test.util.ReflectionTestUtils;
 
-/** Values that Jasypt decrypts. Jasypt does not run on Boot 4.2. */
+/** Values that Jasypt decrypts. Each version of Boot has its own version of Jasypt. */
 final class JasyptIT {
   private static final String PASSWORD = "/config/application/db.password";
 
@@ -30,7 +30,10 @@ final class JasyptIT {
       Metastore store = EarlyStore.of(context).orElseThrow();
       ImportedConfiguration imports = context.getBean(ImportedConfiguration.class);
       Database database = context.getBean(Database.class);
-      store.put(PASSWORD, "ENC(" + context.getBean(StringEncryptor.class).encrypt("secret") + ")");
+      // The two versions have different types for it.
+      Object encryptor = context.getBean("lazyJasyptStringEncryptor");
+      String cipher = ReflectionTestUtils.invokeMethod(encryptor, "encrypt", "secret");
+      store.put(PASSWORD, "ENC(" + cipher + ")");
       Await.until("the password", () -> imports.applied() == 1);
       assertEquals("secret", database.getPassword());
       store.put("/config/application/other", "1");

@@ -60,7 +60,10 @@ final class BeanRefresh implements SmartInitializingSingleton {
     inputs = inputs(BinderInput.of(context.getEnvironment().getPropertySources()));
     inputs.keySet().stream()
         .filter(it -> ProviderScope.has(factory, it) && !factory.getBeanDefinition(it).isLazyInit())
-        .forEach(factory::getBean);
+        .map(factory::getBean)
+        .filter(SmartInitializingSingleton.class::isInstance)
+        .toList()
+        .forEach(bean -> ((SmartInitializingSingleton) bean).afterSingletonsInstantiated());
   }
 
   private Map<String, List<?>> inputs(BinderInput input) {
@@ -111,13 +114,17 @@ final class BeanRefresh implements SmartInitializingSingleton {
       beans.replace(made);
       inputs = next;
       for (String name : changed) {
-        if (!made.containsKey(name)
-            && (factory.containsSingleton(name) || beans.names().contains(name))) {
+        if (stays(name, made)) {
           String type = type(name).getName();
           LOG.warn("The bean {} of {} keeps its former values until the next start", name, type);
         }
       }
     };
+  }
+
+  private boolean stays(String name, Map<String, BeanInstance> made) {
+    return !made.containsKey(name)
+        && (factory.containsSingleton(name) || beans.names().contains(name));
   }
 
   /** Otherwise another thread might create the bean with the former values during the change. */
@@ -130,8 +137,10 @@ final class BeanRefresh implements SmartInitializingSingleton {
 
   private void make(Set<String> changed, Map<String, BeanInstance> made, List<String> tried) {
     for (String name : beans.names()) {
-      if (changed.contains(name)
-          || Stream.of(factory.getDependenciesForBean(name)).anyMatch(made::containsKey)) {
+      boolean outdated =
+          changed.contains(name)
+              || Stream.of(factory.getDependenciesForBean(name)).anyMatch(made::containsKey);
+      if (outdated && !mustBeUnique(name)) {
         tried.add(name);
         BeanInstance next = beans.make(name);
         if (next != null && fits(name, next)) {
@@ -193,9 +202,7 @@ final class BeanRefresh implements SmartInitializingSingleton {
       return;
     }
     List<String> holders =
-        Stream.of(factory.getDependentBeans(name))
-            .filter(holder -> factory.containsSingleton(holder) && !made.containsKey(holder))
-            .toList();
+        Stream.of(factory.getDependentBeans(name)).filter(holder -> stays(holder, made)).toList();
     if (!holders.isEmpty() || !(former instanceof Record)) {
       LOG.warn(
           "The bean {} of {} has no proxy, because {}. So its holders {} keep the former values until the next start. Get it from an ObjectProvider at each use",

@@ -53,8 +53,10 @@ record ProviderScope(ReplaceableBeans beans, DefaultListableBeanFactory factory)
     return beans.add(name, bean, bean).bean();
   }
 
+  /** Without a proxy nobody knows when such a bean is out of use, so it stays until the end. */
   @Override
   public void registerDestructionCallback(String name, Runnable callback) {
+    beans.keepUnique(name);
     factory.registerDisposableBean(name, callback::run);
   }
 

@@ -21,10 +21,12 @@ import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.MergedBeanDefinitionPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.Lifecycle;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.StringUtils;
 
 /**
  * The present instance of each {@code @ConfigurationProperties} bean that a change can replace. The
@@ -44,6 +46,8 @@ final class ReplaceableBeans
   /** The raw objects of the beans that Spring is creating. */
   private final Map<String, Object> unfinished = new ConcurrentHashMap<>();
 
+  private final Set<String> unique = ConcurrentHashMap.newKeySet();
+
   // Replaced as a whole under this object's monitor. A bean comes after its dependencies.
   private volatile Map<String, BeanInstance> instances = Map.of();
 
@@ -55,13 +59,19 @@ final class ReplaceableBeans
   /** Returns true if a second instance of a bean may take resources, or begin work. */
   boolean mustBeUnique(String name, Class<?> type) {
     Set<String> listed =
-        StringUtils.commaDelimitedListToSet(
-            context.getEnvironment().getProperty("spring.cloud.refresh.never-refreshable"));
-    return ClassUtils.hasMethod(type, "close")
+        Binder.get(context.getEnvironment())
+            .bind("spring.cloud.refresh.never-refreshable", Bindable.setOf(String.class))
+            .orElseGet(Set::of);
+    return unique.contains(name)
+        || ClassUtils.hasMethod(type, "close")
         || Lifecycle.class.isAssignableFrom(type)
         || FactoryBean.class.isAssignableFrom(type)
         || listed.contains(name)
         || listed.contains(ClassUtils.getUserClass(type).getName());
+  }
+
+  void keepUnique(String name) {
+    unique.add(name);
   }
 
   /** Of Spring's own libraries, only Spring Cloud expects its properties to change. */
@@ -193,6 +203,16 @@ final class ReplaceableBeans
   }
 
   private BeanInstance instance(String name, Object bean, Object raw) {
-    return new BeanInstance(bean, raw, new AtomicInteger(1), () -> factory.destroyBean(name, raw));
+    return new BeanInstance(bean, raw, new AtomicInteger(1), () -> destroy(name, bean, raw));
+  }
+
+  private void destroy(String name, Object bean, Object raw) {
+    // The scheduler knows a bean by the proxy of its aspects, and would go on calling it.
+    for (var processor : factory.getBeanPostProcessors()) {
+      if (processor instanceof ScheduledAnnotationBeanPostProcessor scheduler) {
+        scheduler.postProcessBeforeDestruction(bean, name);
+      }
+    }
+    factory.destroyBean(name, raw);
   }
 }

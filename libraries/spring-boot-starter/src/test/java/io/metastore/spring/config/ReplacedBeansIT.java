@@ -14,12 +14,15 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -166,6 +169,39 @@ final class ReplacedBeansIT {
           };
       assertEquals("a1", a.nameAfter(change));
       assertEquals(List.of("destroy a1"), journal.take());
+    }
+  }
+
+  @Test
+  void readersSeeNoOlderAndNoRefusedValueDuringManyChanges() throws Exception {
+    Class<?>[] sources = {Journal.class, Parts.class, PropertyPlaceholderAutoConfiguration.class};
+    try (var app = start("{a.name: 0, b.name: 0}", sources);
+        var threads = Executors.newCachedThreadPool()) {
+      Part a = part(app, "a");
+      Part b = part(app, "b");
+      Binder binder = Binder.get(app.context().getEnvironment());
+      AtomicBoolean done = new AtomicBoolean();
+      Runnable reader =
+          () -> {
+            while (!done.get()) {
+              int first = Integer.parseInt(a.getName());
+              assertTrue(first >= 0 && Integer.parseInt(b.getName()) >= first);
+              assertTrue(binder.bind("a.name", Integer.class).get() >= first);
+            }
+          };
+      var readers = List.of(threads.submit(reader), threads.submit(reader));
+      try {
+        for (int i = 1; i <= 20; i++) {
+          app.refuse("{a.name: -1, b.name: SECRET}");
+          app.change("{a.name: %d, b.name: %d}".formatted(i, i));
+          assertEquals("" + i, b.getName());
+        }
+      } finally {
+        done.set(true);
+      }
+      for (var each : readers) {
+        each.get();
+      }
     }
   }
 

@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import jakarta.annotation.PreDestroy;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.context.LifecycleProperties;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -97,6 +99,52 @@ final class UnproxiedBeansIT {
       assertEquals(3, app.bean(PrivateField.class).size);
       assertEquals(3, app.bean(UnusualBeansIT.OpenField.class).size);
       assertTrue(log.getAll().contains("UnproxiedBeansIT uses its member size directly"));
+    }
+  }
+
+  static final class Connected extends Named {
+    @PreDestroy
+    void disconnect() {
+      setName("destroyed");
+    }
+  }
+
+  @Test
+  void beanWithoutAProxyIsNotDestroyedUnderItsHolder(CapturedOutput log) {
+    Connected held;
+    try (var app = start("app.name: a", Connected.class)) {
+      held = app.bean(Connected.class);
+      app.change("app.name: b");
+      assertEquals("a", held.get());
+      assertTrue(log.getAll().contains("Connected keeps its former values"));
+    }
+    assertEquals("destroyed", held.get());
+  }
+
+  static final class Completed extends Named implements SmartInitializingSingleton {
+    @Override
+    public void afterSingletonsInstantiated() {
+      setName(get() + "!");
+    }
+  }
+
+  @Test
+  void beanWithoutAProxyHearsThatTheSingletonsExist() {
+    try (var app = start("app.name: a", Completed.class)) {
+      assertEquals("a!", app.bean(Completed.class).get());
+      app.change("app.name: b");
+      assertEquals("b!", app.bean(Completed.class).get());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"[other, %s]", "other, %s"})
+  void listOfUniqueBeansHasBootsUsualForms(String form) {
+    String list =
+        "spring.cloud.refresh.never-refreshable: " + form.formatted(Listed.class.getName());
+    try (var app = start(list + "\napp.name: a", Listed.class)) {
+      app.change(list + "\napp.name: b");
+      assertEquals("a", app.bean(Listed.class).get());
     }
   }
 

@@ -34,6 +34,9 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.validation.annotation.Validated;
 import org.springframework.validation.beanvalidation.MethodValidationPostProcessor;
 import tools.jackson.databind.ObjectMapper;
@@ -370,6 +373,22 @@ final class UnusualBeansIT {
       app.change("{app.word: b, subclass: " + subclass + "}");
       assertEquals("bx", held.greet("x"));
       assertThrows(ConstraintViolationException.class, () -> held.greet("long"));
+    }
+  }
+
+  @Validated
+  @EnableScheduling
+  @ConfigurationProperties("app")
+  static class Job {
+    @Scheduled(cron = "@yearly")
+    void run() {}
+  }
+
+  @Test
+  void scheduledJobOfAFormerBeanWithAnAspectEnds() {
+    try (var app = start("{app.word: a, subclass: true}", WithAspect.class, Job.class)) {
+      app.change("{app.word: b, subclass: true}");
+      assertEquals(1, app.bean(ScheduledTaskHolder.class).getScheduledTasks().size());
     }
   }
 }

@@ -32,17 +32,23 @@ import org.jspecify.annotations.Nullable;
  * again after a compaction or a restore, and if the watch delivers nothing although the store has
  * changed. A restore may hide behind any lost connection, so all entries are compared after one.
  *
+ * <p>A probe reads only the store's revision, and counts when the watch has reached that revision.
+ * Only if the watch fails to do so does the next probe visit all keys.
+ *
  * <p>One thread runs it; any thread may call {@link #isInTouch()}, {@link #failure()} and {@link
  * #stop()}.
  */
 final class CacheFeed {
   private static final System.Logger LOG = LastingLog.of(PrefixCache.class);
 
-  /** A busy cache is confirmed up to two intervals late, and one probe may fail. */
+  /** A cache is confirmed up to two intervals late, and one probe may fail. */
   private static final int PROBES_PER_STALENESS = 4;
 
   /** Number of lists in a row that a compaction may overtake before that counts as a failure. */
   private static final int LISTS_MAX = 10;
+
+  /** A store ignores a request for progress while a watch is behind, so each poll repeats it. */
+  private static final int POLLS_PER_PROBE = 3;
 
   /** Longest time until the cache notices that its watch has reconnected. */
   private static final long POLL_NANOS_MAX = Duration.ofSeconds(1).toNanos();
@@ -53,6 +59,7 @@ final class CacheFeed {
   private final CacheContents contents;
   private final CacheListeners listeners;
   private final long stalenessNanos;
+  private final long pollNanos;
 
   // The cache has every change that was acknowledged before this time of System.nanoTime.
   private volatile long confirmedNanos;
@@ -65,9 +72,9 @@ final class CacheFeed {
   private long storeRevision;
   private boolean mustList;
   private boolean mustCompare;
-  // The oldest probe that found changes which the cache does not have yet.
+  // The oldest probe whose revision the cache has not reached yet.
   private @Nullable CacheProbe awaited;
-  // The cache's revision at the last probe if that probe found changes; otherwise -1.
+  // The cache's revision at the last probe if that probe found changed keys; otherwise -1.
   private long behindAt = -1;
   private final Backoff backoff = Backoff.forOutage();
   // True from the warning that the cache is out of touch until it is in touch again.
@@ -83,6 +90,7 @@ final class CacheFeed {
     this.probed = store.withTimeout(Duration.ofNanos(stalenessNanos / 2));
     this.keys = keys;
     this.stalenessNanos = stalenessNanos;
+    pollNanos = Math.min(stalenessNanos / PROBES_PER_STALENESS / POLLS_PER_PROBE, POLL_NANOS_MAX);
     this.contents = contents;
     this.listeners = listeners;
   }
@@ -209,7 +217,7 @@ final class CacheFeed {
 
   private void list(Metastore asked) {
     for (int attempt = 1; ; attempt++) {
-      CacheProbe now = CacheProbe.of(asked, keys, contents);
+      CacheProbe now = CacheProbe.ofRevision(asked, keys, contents);
       NavigableMap<Bytes, KeyValue> list = new TreeMap<>();
       try {
         store.stream(Range.of(keys).at(now.revision()))
@@ -239,12 +247,11 @@ final class CacheFeed {
       List<WatchEvent> events = new ArrayList<>();
       while (!stopped && !mustList) {
         watch
-            .poll(Duration.ofNanos(Math.clamp(untilProbe(), 0, POLL_NANOS_MAX)))
-            .ifPresent(events::add);
+            .poll(Duration.ofNanos(Math.clamp(untilProbe(), 0, pollNanos)))
+            .ifPresentOrElse(events::add, () -> requestProgress(watch));
         if (watch.reconnections() > 0) {
           // The watch may have moved past the cache's revision while the keys were quiet. A
-          // restored
-          // store can have changes in between, so the next watch starts at the cache's revision.
+          // restored store can have changes in between, so the next watch starts at the cache's.
           mustCompare = true;
           return;
         }
@@ -260,6 +267,7 @@ final class CacheFeed {
           events.clear();
         }
         if (untilProbe() <= 0) {
+          confirmByProgress(watch);
           probe();
         }
         Optional<WatchOutcome> outcome = watch.outcome();
@@ -324,22 +332,46 @@ final class CacheFeed {
     return stalenessNanos / PROBES_PER_STALENESS - (System.nanoTime() - probedNanos);
   }
 
+  private void requestProgress(Watch watch) {
+    if (awaited != null && watch.revision() < awaited.revision()) {
+      watch.requestProgress();
+    }
+  }
+
+  /**
+   * Confirms the last probe if the watch has passed its revision without an event. That waits until
+   * the next probe is due, because progress can overtake events in older releases of etcd.
+   */
+  private void confirmByProgress(Watch watch) {
+    if (awaited != null
+        && behindAt < 0
+        && awaited.mark().equals(contents.mark())
+        && watch.revision() >= awaited.revision()) {
+      confirm(awaited);
+    }
+  }
+
   private void probe() {
     reportContact();
+    boolean overdue = System.nanoTime() - confirmedNanos >= stalenessNanos / 2;
     try {
-      CacheProbe now = CacheProbe.of(probed, keys, contents);
+      CacheProbe now =
+          overdue
+              ? CacheProbe.ofAllKeys(probed, keys, contents)
+              : CacheProbe.ofRevision(probed, keys, contents);
+      boolean behind = overdue && !now.same();
       boolean restored = now.wentBack() || now.revision() < storeRevision;
       storeRevision = now.revision();
       if (restored) {
         restored();
-      } else if (!now.same() && now.mark().revision() == behindAt) {
+      } else if (behind && now.mark().revision() == behindAt) {
         mustList = true;
       } else if (now.same()) {
         confirm(now);
       } else if (awaited == null) {
         awaited = now;
       }
-      behindAt = now.same() ? -1 : now.mark().revision();
+      behindAt = behind ? now.mark().revision() : -1;
     } catch (MetastoreException e) {
       if (!Backoff.isTransient(e)) {
         throw e;

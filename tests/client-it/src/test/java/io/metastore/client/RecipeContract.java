@@ -35,6 +35,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -81,6 +82,22 @@ abstract class RecipeContract extends OwnKeysContract {
       assertTrue(cache.awaitRevision(revision, LONG));
       assertTrue(cache.snapshot().revision() >= revision);
       assertFalse(cache.awaitRevision(Long.MAX_VALUE, Duration.ofMillis(50)));
+    }
+  }
+
+  @Test
+  void quietCacheInABusyStoreStaysInTouchByReadsOfOneKey() {
+    store.put(below + "a", "1");
+    ScriptedStore script = new ScriptedStore(store);
+    AtomicInteger inARow = new AtomicInteger();
+    script.beforeEachRange(
+        range -> {
+          store.put(root, "outside");
+          // A pause of the machine makes the cache compare all keys once.
+          inARow.updateAndGet(count -> range.keys() instanceof Keys.One ? count + 1 : 0);
+        });
+    try (PrefixCache cache = script.store().cache(Keys.prefix(below), Duration.ofMillis(600))) {
+      Await.until("six cheap probes", () -> inARow.get() >= 6 && cache.isInTouch());
     }
   }
 

@@ -23,11 +23,14 @@ import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.testkit.Await;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -254,10 +257,38 @@ final class RecipeFailuresTest {
     }
   }
 
+  /** Returns a watch that delivers no event, and whose revision is that of a supplier. */
+  private Watch silentWatch(LongSupplier revision) {
+    Watch never = real.watch(Keys.one("/never"));
+    return (Watch)
+        Proxy.newProxyInstance(
+            Watch.class.getClassLoader(),
+            new Class<?>[] {Watch.class},
+            (proxy, method, arguments) ->
+                method.getName().equals("revision")
+                    ? revision.getAsLong()
+                    : method.invoke(never, arguments));
+  }
+
+  @Test
+  void progressDoesNotOutweighADifferenceThatTheCacheHasFound() throws Exception {
+    real.put("/c/a", "1");
+    AtomicLong progress = new AtomicLong();
+    script.next("watch", call -> silentWatch(progress::get));
+    try (PrefixCache cache = store.cache(Keys.prefix("/c/"), SHORT)) {
+      RecordedChanges changes = RecordedChanges.of(cache, "/c/");
+      assertEquals("listed a=1", changes.nextChange());
+      real.delete("/c/a");
+      script.beforeEachRange(
+          range -> progress.compareAndSet(0, range.keys() instanceof Keys.One ? 0 : 1_000_000));
+      assertEquals("listed a(1) deleted", changes.nextChange());
+    }
+  }
+
   @Test
   void cacheListsAgainIfItsWatchIsSilent() throws Exception {
     real.put("/c/a", "1");
-    script.next("watch", call -> real.watch(Keys.one("/never")));
+    script.next("watch", call -> silentWatch(() -> 0));
     try (PrefixCache cache = store.cache(Keys.prefix("/c/"), SHORT)) {
       RecordedChanges changes = RecordedChanges.of(cache, "/c/");
       assertEquals("listed a=1", changes.nextChange());

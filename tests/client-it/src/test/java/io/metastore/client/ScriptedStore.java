@@ -1,6 +1,7 @@
 package io.metastore.client;
 
 import io.metastore.api.Metastore;
+import io.metastore.api.Range;
 import io.metastore.api.Txn;
 import io.metastore.api.TxnResult;
 import io.metastore.api.host.RecipeSlot;
@@ -16,6 +17,7 @@ import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -29,6 +31,7 @@ final class ScriptedStore {
   private final Metastore real;
   private final Map<String, Queue<Step>> steps = new ConcurrentHashMap<>();
   private final Map<Predicate<Txn>, Function<Txn, TxnResult>> answers = new ConcurrentHashMap<>();
+  private volatile Consumer<Range> beforeRange = range -> {};
 
   ScriptedStore(Metastore real) {
     this.real = real;
@@ -47,6 +50,11 @@ final class ScriptedStore {
   /** Runs a function in place of all transactions of a kind. */
   void replaceAll(Predicate<Txn> kind, Function<Txn, TxnResult> replacement) {
     answers.put(kind, replacement);
+  }
+
+  /** Runs an action before each call of {@code range} that reaches the real store. */
+  void beforeEachRange(Consumer<Range> action) {
+    beforeRange = action;
   }
 
   private Queue<Step> stepsOf(String method) {
@@ -93,6 +101,9 @@ final class ScriptedStore {
       if (method.getName().equals("txn") && answer.getKey().test((Txn) arguments[0])) {
         return answer.getValue().apply((Txn) arguments[0]);
       }
+    }
+    if (method.getName().equals("range")) {
+      beforeRange.accept((Range) arguments[0]);
     }
     try {
       return method.invoke(real, arguments);

@@ -308,6 +308,10 @@ final class TypedWatch implements Watch {
       }
       created |= response.getCreated();
       waiting.addAll(events);
+      if (!events.isEmpty()) {
+        // In older releases of etcd, progress may have overtaken these events.
+        revision = Math.min(revision, events.getFirst().revision() - 1);
+      }
       arrivedBytes += bytes;
       if (!response.getFragment()) {
         received = Math.max(received, completeThrough(response));

@@ -10,6 +10,7 @@ import io.metastore.api.WatchOptions;
 import io.metastore.api.WatchOutcome;
 import io.metastore.core.message.Event;
 import io.metastore.core.message.KeyValue;
+import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.message.WatchResponse;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -90,6 +91,16 @@ final class TypedWatchTest {
     assertEquals(List.of("request"), said);
     assertEquals(3, watch.next().revision());
     assertEquals(List.of("request", "ready"), said);
+  }
+
+  @Test
+  void progressThatOvertakesEventsDoesNotCompleteTheirRevision() {
+    TypedWatch watch = open();
+    ResponseHeader.Builder header = ResponseHeader.newBuilder().setRevision(9);
+    receivers.getFirst().send(WatchResponse.newBuilder().setHeader(header).build());
+    receivers.getFirst().send(put(5).toBuilder().mergeFrom(put(5)).build());
+    assertEquals(5, watch.next().revision());
+    assertEquals(4, watch.revision());
   }
 
   @Test

@@ -1,7 +1,9 @@
 package io.metastore.api;
 
+import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.host.Causes;
 import io.metastore.api.host.CheckReturnValue;
 import java.time.Duration;
 import java.util.Iterator;
@@ -150,14 +152,15 @@ public abstract class Election {
      */
     void lead(Leadership leadership) throws InterruptedException;
 
-    /** Calls {@link #lead}. After an {@link InterruptedException}, the thread is interrupted. */
+    /** Calls {@link #lead}. An {@link InterruptedException} becomes {@link ErrorCode#CANCELED}. */
     @Override
-    @SuppressWarnings("FunctionalInterfaceMethodChanged") // It only keeps the interrupt.
+    @SuppressWarnings("FunctionalInterfaceMethodChanged") // It only wraps the exception.
     default void accept(Leadership leadership) {
       try {
         lead(leadership);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
+        throw Causes.with(MetastoreException.of(ErrorCode.CANCELED), e);
       }
     }
   }

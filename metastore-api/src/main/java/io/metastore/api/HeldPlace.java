@@ -22,7 +22,7 @@ public interface HeldPlace extends AutoCloseable {
 
   /**
    * Adds a listener for the loss. The listener runs once, on a thread of its own; at once if the
-   * loss has happened already. A release by {@link #close()} is no loss.
+   * loss has happened already. What it throws is logged. A release by {@link #close()} is no loss.
    *
    * <ul>
    *   <li>If the holder is cut off from the store, its own monotonic clock reports the loss a tenth

@@ -9,6 +9,7 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.metastore.api.host.Callbacks;
 import io.metastore.api.host.TaskErrors;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.nio.NioIoHandler;
@@ -52,6 +53,7 @@ final class ConnectionLoop extends SingleThreadIoEventLoop implements ClientInte
 
   @Override
   protected void run() {
+    Callbacks.ownThread(() -> false);
     TaskErrors.restarting(() -> runNoting(super::run)).run();
   }
 

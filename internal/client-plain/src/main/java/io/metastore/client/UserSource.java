@@ -5,6 +5,7 @@ import io.metastore.api.ConnectOptions.User;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
+import io.metastore.api.host.Callbacks;
 import io.metastore.core.task.Failures;
 import java.time.Duration;
 import java.util.Objects;
@@ -33,7 +34,7 @@ record UserSource(Supplier<User> supplier, boolean fixed) {
   /** Returns the user, and may block for that. */
   User user() {
     try {
-      return Objects.requireNonNull(supplier.get(), "the supplier has returned null");
+      return Objects.requireNonNull(Callbacks.get(supplier), "the supplier has returned null");
     } catch (Exception | Error e) {
       // Checked exceptions too: suppliers in other languages throw them.
       throw Failures.withCause(

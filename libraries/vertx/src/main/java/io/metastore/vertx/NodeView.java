@@ -3,6 +3,7 @@ package io.metastore.vertx;
 import io.metastore.api.PrefixCache;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
+import io.metastore.api.host.Callbacks;
 import io.metastore.api.host.LastingLog;
 import io.vertx.core.spi.cluster.NodeListener;
 import java.lang.System.Logger.Level;
@@ -89,6 +90,7 @@ final class NodeView implements PrefixCache.Listener, AutoCloseable {
   }
 
   private void show(List<String> next, long revision) {
+    Callbacks.ownThread(events::isShutdown);
     List<String> former = nodes;
     nodes = next;
     EVENT_REVISION.set(revision);
@@ -99,7 +101,7 @@ final class NodeView implements PrefixCache.Listener, AutoCloseable {
   private void tell(Consumer<NodeListener> event) {
     for (int attempt = 1; !events.isShutdown(); attempt++) {
       try {
-        event.accept(listener.get());
+        Callbacks.run(() -> event.accept(listener.get()));
         return;
       } catch (RuntimeException e) {
         boolean outage = e instanceof UnavailableException || e instanceof UnknownOutcomeException;

@@ -106,7 +106,7 @@ public final class TaskErrors {
     }
   }
 
-  /** Returns a task that logs each unchecked failure of a body, and starts the body again. */
+  /** Returns a task that logs each failure of a body, and starts the body again. */
   public static Runnable restarting(Runnable body) {
     Consumer<Throwable> report = TaskErrors::report;
     return () -> {
@@ -115,7 +115,7 @@ public final class TaskErrors {
         try {
           body.run();
           return;
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
           pause(PAUSE_NANOS);
           if (System.nanoTime() - reportDueNanos >= 0) {
             reportDueNanos = System.nanoTime() + REPORT_INTERVAL_NANOS;

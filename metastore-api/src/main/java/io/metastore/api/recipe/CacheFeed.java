@@ -14,6 +14,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.host.Backoff;
+import io.metastore.api.host.Callbacks;
 import io.metastore.api.host.Causes;
 import io.metastore.api.host.LastingLog;
 import java.lang.System.Logger.Level;
@@ -150,6 +151,7 @@ final class CacheFeed {
 
   /** Follows the store until the cache or the store is closed. */
   void run() {
+    Callbacks.ownThread(this::isStopped);
     while (!stopped) {
       try {
         if (mustList) {
@@ -193,7 +195,7 @@ final class CacheFeed {
     }
     reportContact();
     if (!backoff.pause()) {
-      // Only close() ends the cache. This may be an interrupt that a listener has left behind.
+      // Only close() ends the cache, not an interrupt by another thread.
       var _ = Thread.interrupted();
     }
   }

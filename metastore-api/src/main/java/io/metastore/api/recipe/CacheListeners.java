@@ -1,6 +1,7 @@
 package io.metastore.api.recipe;
 
 import io.metastore.api.PrefixCache;
+import io.metastore.api.host.Callbacks;
 import io.metastore.api.host.LastingLog;
 import java.util.Collections;
 import java.util.List;
@@ -75,16 +76,15 @@ final class CacheListeners {
   }
 
   private void call(Runnable call) {
-    try {
-      if (!closed) {
-        call.run();
-      }
-    } catch (Exception | Error e) {
-      // Checked exceptions too: listeners in other languages throw them.
-      if (!closed) {
-        LastingLog.of(PrefixCache.class)
-            .log(System.Logger.Level.WARNING, "a listener failed; the cache continues", e);
-      }
+    if (!closed) {
+      Callbacks.run(call, this::warn);
+    }
+  }
+
+  private void warn(Throwable failure) {
+    if (!closed) {
+      LastingLog.of(PrefixCache.class)
+          .log(System.Logger.Level.WARNING, "a listener failed; the cache continues", failure);
     }
   }
 }

@@ -121,6 +121,16 @@ final class Candidature {
     }
   }
 
+  /** Returns true from the request to end until the clean-up. */
+  boolean isStoppingWork() {
+    lock.lock();
+    try {
+      return asked && interruptible;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   private boolean hasWon() {
     lock.lock();
     try {

@@ -14,6 +14,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.host.Arguments;
 import io.metastore.api.host.Backoff;
+import io.metastore.api.host.Callbacks;
 import io.metastore.api.host.LastingLog;
 import io.metastore.api.host.TaskErrors;
 import java.time.Duration;
@@ -147,12 +148,12 @@ final class LeasedRegistry extends InstanceRegistry {
         RecipeHost store, Put put, Duration ttl, Consumer<Lease> furtherKeys) {
       Lease lease = store.lease(ttl);
       try {
-        furtherKeys.accept(lease);
+        Callbacks.run(() -> furtherKeys.accept(lease));
         TxnResult result = store.txn(Txn.when().then(put.withLease(lease), Range.of(put.key())));
         long created = result.range(1).first().orElseThrow().createRevision();
         Place place = new Place(put.key(), created, lease);
         return new Entry(place, Tenure.begin(store, place, result.revision()), new AtomicBoolean());
-      } catch (RuntimeException | Error e) {
+      } catch (Exception | Error e) {
         if (e instanceof OutOfMemoryError) {
           TaskErrors.awaitRoom();
         }
@@ -162,8 +163,11 @@ final class LeasedRegistry extends InstanceRegistry {
     }
 
     private void keep() {
+      Callbacks.ownThread(() -> closed);
       try {
-        boolean open = isOpen();
+        // An interrupt that a failure has left behind is no close.
+        var _ = Thread.interrupted();
+        boolean open = !closed;
         while (open && (entry == null || entry.tenure().awaitLost(Long.MAX_VALUE))) {
           open = enterAgain();
         }
@@ -187,7 +191,7 @@ final class LeasedRegistry extends InstanceRegistry {
           }
           return true;
         } catch (MetastoreException e) {
-          if (Backoff.isStopped(e) || !isOpen()) {
+          if (Backoff.isStopped(e) || closed) {
             return false;
           }
           if (!reported) {
@@ -202,17 +206,9 @@ final class LeasedRegistry extends InstanceRegistry {
       return false;
     }
 
-    /**
-     * Returns false after a close, and clears the thread's interrupt. That is no sign of a close:
-     * the program's callback may have consumed an interrupt, or left one behind.
-     */
-    private boolean isOpen() {
-      var _ = Thread.interrupted();
-      return !closed;
-    }
-
+    /** The program's callback may have consumed the interrupt of a close. */
     private void requireOpen() {
-      if (!isOpen()) {
+      if (closed) {
         throw new RefusedException(ErrorCode.STOPPED, "the registration is closed");
       }
     }

@@ -7,6 +7,7 @@ import io.metastore.api.Lease;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.host.Arguments;
 import io.metastore.api.host.Backoff;
+import io.metastore.api.host.Callbacks;
 import io.metastore.api.host.LastingLog;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -26,6 +27,7 @@ final class StandingCandidate extends ElectionCandidate {
   private final Bytes value;
   private final Consumer<Election.Leadership> onElected;
   private final Runnable onDeposed;
+  private final Consumer<Throwable> deposedFailed = this::warnOfFormerLeader;
   private final RecipeSession session;
   private final ReentrantLock lock = new ReentrantLock();
   // Signalled when the candidate wins, and when it is closed.
@@ -107,6 +109,7 @@ final class StandingCandidate extends ElectionCandidate {
     Backoff backoff = Backoff.forOutage();
     while (!closed) {
       Candidature own = new Candidature(queue.name(), stopTimeout, this::resign);
+      Callbacks.ownThread(own::isStoppingWork);
       candidature = own;
       try {
         campaignAndLead(own);
@@ -142,7 +145,7 @@ final class StandingCandidate extends ElectionCandidate {
     signal();
     try {
       toldElected = true;
-      onElected.accept(won);
+      Callbacks.run(() -> onElected.accept(won));
       won.awaitLost(ChronoUnit.FOREVER.getDuration());
     } catch (Exception e) {
       // Checked exceptions too: callbacks in other languages throw them.
@@ -170,16 +173,16 @@ final class StandingCandidate extends ElectionCandidate {
     leadership = null;
     if (toldElected) {
       toldElected = false;
-      try {
-        onDeposed.run();
-      } catch (Exception e) {
-        String leader = "the former leader of the election " + queue.name();
-        LOG.log(Level.WARNING, leader + " has failed", e);
-      }
+      Callbacks.run(onDeposed, deposedFailed);
     }
     own.finish();
     session.remove(own);
     candidature = null;
+  }
+
+  private void warnOfFormerLeader(Throwable cause) {
+    String leader = "the former leader of the election " + queue.name();
+    LOG.log(Level.WARNING, leader + " has failed", cause);
   }
 
   /** Logs a failure, unless the last campaign has ended in the same way. */

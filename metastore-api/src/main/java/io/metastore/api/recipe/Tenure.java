@@ -11,6 +11,7 @@ import io.metastore.api.WatchOptions;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.host.Backoff;
+import io.metastore.api.host.Callbacks;
 import io.metastore.api.host.LastingLog;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,7 +107,7 @@ final class Tenure {
 
   void onLost(Runnable listener) {
     // Here, so that the listener inherits the class loader of its caller.
-    Supplier<Thread> start = Background.prepare("holder-lost", listener);
+    Supplier<Thread> start = Background.prepare("holder-lost", () -> Callbacks.run(listener, this::warnOfListener));
     lock.lock();
     try {
       if (state == State.HELD) {
@@ -118,6 +119,11 @@ final class Tenure {
     } finally {
       lock.unlock();
     }
+  }
+
+  private void warnOfListener(Throwable failure) {
+    String message = "a listener for the loss of " + place.key() + " has failed";
+    LastingLog.of(Lock.class).log(System.Logger.Level.WARNING, message, failure);
   }
 
   /** Waits for the end, for a limited time. Returns true if the place is lost. */

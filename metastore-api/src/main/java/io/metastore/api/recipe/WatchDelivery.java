@@ -11,6 +11,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.host.Arguments;
+import io.metastore.api.host.Callbacks;
 import io.metastore.api.host.Causes;
 import io.metastore.api.host.LastingLog;
 import io.metastore.api.host.TaskErrors;
@@ -106,6 +107,7 @@ final class WatchDelivery extends ListeningWatch {
   private void run() {
     while (true) {
       try {
+        Callbacks.ownThread(() -> false);
         nextThread = prepareThread();
         deliver().ifPresent(this::end);
         return;
@@ -158,7 +160,7 @@ final class WatchDelivery extends ListeningWatch {
     try {
       return watch.poll(Background.CHECK_INTERVAL);
     } catch (MetastoreException e) {
-      // An interrupt that a listener has left behind does not end the watch.
+      // An interrupt by another thread does not end the watch.
       if (Thread.interrupted()) {
         woken = true;
         return Optional.empty();
@@ -185,12 +187,7 @@ final class WatchDelivery extends ListeningWatch {
   }
 
   private void call(Runnable call) {
-    try {
-      call.run();
-    } catch (Exception | Error e) {
-      // Checked exceptions too: listeners in other languages throw them.
-      TaskErrors.handle(e, listenerFailed);
-    }
+    Callbacks.run(call, listenerFailed);
   }
 
   private void warnOfListener(Throwable failure) {

@@ -79,6 +79,36 @@ final class ElectionCandidateTest {
   }
 
   @Test
+  void interruptThatOnElectedLeavesIsNoResignation() throws Exception {
+    CompletableFuture<Thread> thread = new CompletableFuture<>();
+    try (ElectionCandidate candidate =
+        election.join(
+            "a",
+            term -> {
+              Thread.currentThread().interrupt();
+              thread.complete(Thread.currentThread());
+            },
+            () -> calls.add("-a"))) {
+      Await.until(
+          "the leader waits or resigns",
+          () -> thread.join().getState() == Thread.State.TIMED_WAITING || !calls.isEmpty());
+      assertEquals(List.of(), List.copyOf(calls));
+      assertTrue(candidate.isLeading());
+    }
+  }
+
+  @Test
+  void interruptedExceptionOfTheWorkEndsTheLeadership() throws Exception {
+    Election.Work work =
+        term -> {
+          throw new InterruptedException("thrown on purpose");
+        };
+    try (var _ = election.join("a", work, () -> calls.add("-a"))) {
+      expect("-a");
+    }
+  }
+
+  @Test
   void candidatesAreListedInTheirOrderAndCanBeAwaited() throws Exception {
     Duration patient = Duration.ofHours(1);
     assertEquals(List.of(), election.candidates());

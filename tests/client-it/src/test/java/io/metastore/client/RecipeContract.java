@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -98,6 +99,19 @@ abstract class RecipeContract extends OwnKeysContract {
         });
     try (PrefixCache cache = script.store().cache(Keys.prefix(below), Duration.ofMillis(600))) {
       Await.until("six cheap probes", () -> inARow.get() >= 6 && cache.isInTouch());
+    }
+  }
+
+  @Test
+  void interruptThatAListenerOfACacheLeavesReachesOnlyTheCallerOfAddListener() {
+    try (PrefixCache cache = store.cache(below)) {
+      cache.addListener(change -> Thread.currentThread().interrupt());
+      assertTrue(Thread.interrupted(), "the caller has lost its interrupt");
+      List<Boolean> interrupted = new CopyOnWriteArrayList<>();
+      cache.addListener(change -> interrupted.add(Thread.currentThread().isInterrupted()));
+      store.put(below + "a", "1");
+      Await.until("the change", () -> interrupted.size() == 2);
+      assertEquals(List.of(false, false), interrupted);
     }
   }
 

@@ -37,13 +37,13 @@ final class Senders {
 
   /** Starts one task, which a stream needs even to end. Returns the starts of the other tasks. */
   List<Runnable> start(TaskScope scope) {
-    scope.fork("watch-send-0", () -> run(scope));
+    scope.fork("watch-send-0", this::run);
     List<Runnable> starts = new ArrayList<>();
     // A platform thread, because it reads the history.
-    starts.add(() -> scope.forkPlatform("watch-send-large", () -> runLarge(scope)));
+    starts.add(() -> scope.forkPlatform("watch-send-large", this::runLarge));
     for (int i = 1; i < TASKS; i++) {
       String name = "watch-send-" + i;
-      starts.add(() -> scope.fork(name, () -> run(scope)));
+      starts.add(() -> scope.fork(name, this::run));
     }
     return starts;
   }
@@ -72,19 +72,16 @@ final class Senders {
     waiting.forEach(stream -> closeOnFailure(stream, stream::drain));
   }
 
-  private void run(TaskScope scope) throws InterruptedException {
+  private void run() throws InterruptedException {
     while (true) {
       BufferedStream stream = streams.take();
       closeOnFailure(stream, stream::drain);
-      // In an embedded store, sending runs the program's action for the watch.
-      scope.clearStrayInterrupt();
     }
   }
 
-  private void runLarge(TaskScope scope) throws InterruptedException {
+  private void runLarge() throws InterruptedException {
     while (true) {
       sendLarge(largeStreams.take());
-      scope.clearStrayInterrupt();
     }
   }
 

@@ -2,6 +2,7 @@ package io.metastore.core.task;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.host.Callbacks;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -243,13 +244,12 @@ public final class ScopeTimer implements Executor {
     unfinished = null;
     try {
       if (action != null) {
-        action.run();
+        Callbacks.run(action);
       }
     } catch (OutOfMemoryError e) {
       unfinished = forks ? null : action;
       throw e;
     }
-    scope.clearStrayInterrupt();
   }
 
   /** Waits until the time of the alarm, and clears the alarm. */

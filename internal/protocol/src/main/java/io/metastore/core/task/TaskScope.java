@@ -1,5 +1,6 @@
 package io.metastore.core.task;
 
+import io.metastore.api.host.Callbacks;
 import io.metastore.api.host.TaskErrors;
 import io.metastore.protocol.logging.EventLog;
 import java.time.Duration;
@@ -190,6 +191,7 @@ public final class TaskScope implements AutoCloseable {
   private void run(Task body) {
     try {
       EventLog.bind(events);
+      Callbacks.ownThread(() -> cancelled);
       body.run();
     } catch (Throwable t) {
       TaskErrors.handle(t, handler);
@@ -257,17 +259,6 @@ public final class TaskScope implements AutoCloseable {
       lock.unlock();
     }
     due.forEach(future -> future.complete(null));
-  }
-
-  /**
-   * Clears the interrupt of the calling task, unless the scope is cancelled. A task calls this
-   * after a callback, which would otherwise end the task by leaving an interrupt behind.
-   */
-  public void clearStrayInterrupt() {
-    // In this order, because cancel() sets the field before it interrupts.
-    if (Thread.interrupted() && cancelled) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.metastore.core.tls;
 
 import io.metastore.api.TlsSource;
+import io.metastore.api.host.Callbacks;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
@@ -26,7 +27,7 @@ record GivenKeys(@Nullable TlsSource source, String problem) {
     try {
       return new GivenKeys(
           source instanceof TlsSource.Changing changing
-              ? Objects.requireNonNull(changing.newest().get(), "the supplier has returned null")
+              ? Objects.requireNonNull(Callbacks.get(changing.newest()), "the supplier has returned null")
               : source,
           "");
     } catch (Exception | Error e) {

@@ -5,6 +5,7 @@ import io.metastore.api.LeaderChange;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.host.Callbacks;
 import io.metastore.core.task.TaskScope;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -55,13 +56,9 @@ final class LeaderPoll implements Administration.Listening {
       LeaderChange now = leader();
       if (!closed.isDone() && !now.equals(told)) {
         told = now;
-        try {
-          listener.accept(now);
-        } catch (Exception | Error e) {
-          // Checked exceptions too: listeners in other languages throw them.
-          LOG.warn("listener for leadership failed, it gets the next change", e);
-        }
-        own.clearStrayInterrupt();
+        Callbacks.run(
+            () -> listener.accept(now),
+            failure -> LOG.warn("listener for leadership failed, it gets the next change", failure));
       }
       TaskScope.pause(INTERVAL.toNanos());
     }

@@ -8,6 +8,7 @@ import io.metastore.api.WatchOutcome;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
+import io.metastore.api.host.Callbacks;
 import io.metastore.api.host.LastingLog;
 import io.metastore.api.host.TaskErrors;
 import io.metastore.api.recipe.KeysText;
@@ -73,7 +74,7 @@ final class TypedWatch implements Watch {
   private final Consumer<TypedWatch> onEnd;
   private final WatchFeed stream;
   private final Consumer<Throwable> resumeAgain;
-  private final Consumer<Throwable> actionFailed = TypedWatch::warnOfAction;
+  private final Consumer<Throwable> actionFailed = this::noteFailedAction;
 
   private TypedWatch(
       StorePort port, WatchOptions options, boolean fragments, Consumer<TypedWatch> onEnd) {
@@ -278,16 +279,12 @@ final class TypedWatch implements Watch {
 
   /** Runs the reader's action, whose failure would otherwise end all watches of the stream. */
   private void reportActivity() {
-    try {
-      unreported = false;
-      onActivity.run();
-    } catch (RuntimeException | Error e) {
-      unreported = true;
-      TaskErrors.handle(e, actionFailed);
-    }
+    unreported = false;
+    Callbacks.run(onActivity, actionFailed);
   }
 
-  private static void warnOfAction(Throwable failure) {
+  private void noteFailedAction(Throwable failure) {
+    unreported = true;
     LastingLog.of(Watch.class)
         .log(System.Logger.Level.WARNING, "the action of a watch has failed", failure);
   }

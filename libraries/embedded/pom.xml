@@ -112,6 +112,13 @@
           <execution>
             <id>relocate</id>
             <configuration>
+              <relocations combine.children="append">
+                <relocation>
+                  <!-- That class lowers the levels of Ratis. -->
+                  <pattern>org.slf4j.LoggerFactory</pattern>
+                  <shadedPattern>io.metastore.embedded.Loggers</shadedPattern>
+                </relocation>
+              </relocations>
               <artifactSet>
                 <includes>
                   <include>io.metastore:metastore-app</include>

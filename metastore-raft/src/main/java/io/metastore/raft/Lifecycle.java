@@ -11,6 +11,7 @@ import io.metastore.raft.lifecycle.CloseSequence;
 import io.metastore.raft.lifecycle.EndReason;
 import io.metastore.raft.lifecycle.LastRun;
 import io.metastore.raft.maintenance.DamageMark;
+import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.MisplacedException;
 import io.metastore.raft.options.NextStep;
 import io.metastore.raft.options.RemovedException;
@@ -26,6 +27,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Owns the scope of a member: forks its stages, takes its first failure, and closes it once.
@@ -47,6 +49,7 @@ final class Lifecycle {
   private static final Duration CHECKPOINTS_MAX = Duration.ofSeconds(3);
 
   private final String name;
+  private final Level routineLevel;
   private final Path directory;
   private final Replication replication;
   private final ApplyLoop applyLoop;
@@ -74,14 +77,15 @@ final class Lifecycle {
    * @param closing has the steps for what is open already: timer, store and directory
    */
   Lifecycle(
-      String name,
+      MemberOptions member,
       Path directory,
       Replication replication,
       ApplyLoop applyLoop,
       StoreUpkeep upkeep,
       ClientServices clients,
       CloseSequence closing) {
-    this.name = name;
+    this.name = member.name();
+    this.routineLevel = member.routineLevel();
     this.directory = directory;
     this.replication = replication;
     this.applyLoop = applyLoop;
@@ -118,7 +122,7 @@ final class Lifecycle {
         }
       }
       running.run();
-      LastRun.begin(name, directory);
+      LastRun.begin(name, directory, routineLevel);
       begun = true;
       started.complete(true);
     } finally {
@@ -221,7 +225,7 @@ final class Lifecycle {
         }
       }
       Optional<Exception> failure = closing.run();
-      LogLine.info(LOG)
+      LogLine.at(LOG, failure.isEmpty() ? routineLevel : Level.INFO)
           .addKeyValue("name", name)
           .addKeyValue("outcome", failure.map(Exception::toString).orElse("ok"))
           .log("member stopped");

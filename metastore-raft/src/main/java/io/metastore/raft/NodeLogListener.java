@@ -78,7 +78,7 @@ final class NodeLogListener implements LogListener {
   public void leaderChanged(long leader) {
     options.metrics().leaderChanged(true);
     LogLine line =
-        LogLine.info(LOG)
+        LogLine.at(LOG, options.member().routineLevel())
             .asEvent()
             .addKeyValue("name", options.member().name())
             .addKeyValue("leader", MemberIds.hex(leader));

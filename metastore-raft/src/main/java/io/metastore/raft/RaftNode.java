@@ -126,7 +126,8 @@ final class RaftNode implements Node, TestHooks {
         new Guards(options, directory, disks, views, stateMachine.digests(), replication, clients);
     report = OwnReport.of(clients.store(), disks, views, engine.damage(), replication, timer);
     lifecycle =
-        new Lifecycle(name, directory.path(), replication, applyLoop, upkeep, clients, closing);
+        new Lifecycle(
+            options.member(), directory.path(), replication, applyLoop, upkeep, clients, closing);
     AutoCluster automatic = start.automatic();
     autopilot =
         automatic == null
@@ -201,7 +202,7 @@ final class RaftNode implements Node, TestHooks {
   }
 
   private void logStart(long storedRevision) {
-    LogLine.info(LOG)
+    LogLine.at(LOG, options.member().routineLevel())
         .asEvent()
         .addKeyValue("name", options.member().name())
         .addKeyValue("member-id", MemberIds.hex(directory.identity().memberId()))
@@ -209,7 +210,7 @@ final class RaftNode implements Node, TestHooks {
         .addKeyValue("storage", options.engine().provider().name())
         .addKeyValue("stored-revision", storedRevision)
         .log("member started");
-    ReplayReport.log(options.member().name(), replication.log(), views);
+    ReplayReport.log(options.member(), replication.log(), views);
   }
 
   @Override

@@ -1,6 +1,6 @@
 /**
- * The only source of {@code metastore-embedded}: the hooks for {@code metastore-junit}. The build
- * copies everything else from other jars into the packages below {@code
+ * The only source of {@code metastore-embedded}: its loggers, and the hooks for {@code
+ * metastore-junit}. The build copies everything else from other jars into the packages below {@code
  * io.metastore.embedded.shaded}, and changes this package's references to them (ADR 60).
  * Thread-safe.
  */

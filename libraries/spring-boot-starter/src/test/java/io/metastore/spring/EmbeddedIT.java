@@ -51,7 +51,7 @@ final class EmbeddedIT {
     assertFalse(log.getAll().contains("raft.server."), log::getAll);
     assertFalse(log.getAll().contains("step=engine"), "the steps of the close are in the log");
     try (ConfigurableApplicationContext second =
-        run(Small.class, with(properties, "spring.config.import=metastore:", RATIS + "=info"))) {
+        run(Small.class, with(properties, "spring.config.import=metastore:", RATIS + "=debug"))) {
       assertEquals("hello", second.getEnvironment().getProperty("greeting"));
       assertTrue(log.getAll().contains("raft.server."));
     }

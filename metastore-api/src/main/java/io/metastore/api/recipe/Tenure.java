@@ -107,7 +107,8 @@ final class Tenure {
 
   void onLost(Runnable listener) {
     // Here, so that the listener inherits the class loader of its caller.
-    Supplier<Thread> start = Background.prepare("holder-lost", () -> Callbacks.run(listener, this::warnOfListener));
+    Supplier<Thread> start =
+        Background.prepare("holder-lost", () -> Callbacks.run(listener, this::warnOfListener));
     lock.lock();
     try {
       if (state == State.HELD) {

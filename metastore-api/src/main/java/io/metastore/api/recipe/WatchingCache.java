@@ -94,7 +94,8 @@ final class WatchingCache extends PrefixCache {
 
   private void skipAhead(long wanted, long nanos) {
     try {
-      CacheProbe now = CacheProbe.ofAllKeys(store.withTimeout(Duration.ofNanos(nanos)), keys, contents);
+      CacheProbe now =
+          CacheProbe.ofAllKeys(store.withTimeout(Duration.ofNanos(nanos)), keys, contents);
       if (now.same() && now.revision() >= wanted) {
         contents.skip(now.mark(), now.revision());
       }

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * File that tells a start how the last run ended. It is empty while the member runs, so a crash
@@ -26,12 +27,12 @@ public final class LastRun {
   private LastRun() {}
 
   /** Logs how the last run ended, if that is known, and records that a new one has begun. */
-  public static void begin(String name, Path dataDirectory) {
+  public static void begin(String name, Path dataDirectory, Level routineLevel) {
     Path file = dataDirectory.resolve(FILE);
     try {
       if (Files.exists(file)) {
         String end = Files.readString(file, ISO_8859_1);
-        LogLine line = end.equals(STOPPED) ? LogLine.info(LOG) : LogLine.warn(LOG);
+        LogLine line = LogLine.at(LOG, end.equals(STOPPED) ? routineLevel : Level.WARN);
         line.asEvent().addKeyValue("name", name).log(describe(end));
       }
     } catch (IOException e) {

@@ -9,6 +9,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.event.Level;
 
 /**
  * Identity and addresses of a member.
@@ -47,6 +48,14 @@ public record MemberOptions(
         && peerTls()
             .filter(tls -> tls.trust().verified() == TrustOptions.Verified.BOTH)
             .isPresent();
+  }
+
+  /**
+   * Returns the level for the lines about a start, an election and a stop. They tell nothing new if
+   * only the member's own program can reach it.
+   */
+  public Level routineLevel() {
+    return peerSockets.isEmpty() && advertiseClientUrls.isEmpty() ? Level.DEBUG : Level.INFO;
   }
 
   /** Returns the {@link #peerSockets} that are a host and a port. */

@@ -27,7 +27,8 @@ record GivenKeys(@Nullable TlsSource source, String problem) {
     try {
       return new GivenKeys(
           source instanceof TlsSource.Changing changing
-              ? Objects.requireNonNull(Callbacks.get(changing.newest()), "the supplier has returned null")
+              ? Objects.requireNonNull(
+                  Callbacks.get(changing.newest()), "the supplier has returned null")
               : source,
           "");
     } catch (Exception | Error e) {

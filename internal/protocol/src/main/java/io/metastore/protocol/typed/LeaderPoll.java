@@ -58,7 +58,8 @@ final class LeaderPoll implements Administration.Listening {
         told = now;
         Callbacks.run(
             () -> listener.accept(now),
-            failure -> LOG.warn("listener for leadership failed, it gets the next change", failure));
+            failure ->
+                LOG.warn("listener for leadership failed, it gets the next change", failure));
       }
       TaskScope.pause(INTERVAL.toNanos());
     }

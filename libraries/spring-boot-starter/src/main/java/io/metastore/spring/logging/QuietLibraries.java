@@ -8,8 +8,8 @@ import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ApplicationListener;
 
 /**
- * Default level of the libraries inside MetaStore. Ratis logs each of its settings, and warns with
- * stack traces about stopped members; MetaStore logs what matters of that itself.
+ * Default level of gRPC and Netty inside MetaStore. They warn with stack traces about errors of
+ * clients; MetaStore logs what matters of that itself.
  *
  * <p>This listener has no order, so it runs after Boot has configured the log.
  */
@@ -18,7 +18,6 @@ final class QuietLibraries implements ApplicationListener<ApplicationEnvironment
 
   private static final Map<String, LogLevel> DEFAULTS =
       Map.of(
-          RELOCATED + "org.apache.ratis", LogLevel.ERROR,
           RELOCATED + "io.grpc", LogLevel.ERROR,
           RELOCATED + "io.netty", LogLevel.ERROR);
 

@@ -100,7 +100,9 @@ final class ProtobufRequests<Q extends Message> {
     if (size > limits.bytesMax()) {
       throw new RefusedRequestException(limits.tooLong(size));
     }
-    decoding.addBuffers(2L * moreBytes); // the encoded bytes, and their copies in the message
+    // Only the message counts, or the largest one would not fit into the pool's own part. Each
+    // event loop has the encoded bytes of one request at a time.
+    decoding.addBuffers(moreBytes);
   }
 
   private static CodedInputStream input(byte[] encoded) {

@@ -385,7 +385,7 @@ public interface Metastore extends AutoCloseable {
    * Reads keys into a cache that follows the store until it is closed.
    *
    * @param staleness limit for {@link PrefixCache#isInTouch()}, at least 100 ms. Four times in this
-   *     time, the cache asks the store to scan the keys
+   *     time, the cache asks the store for its revision
    */
   PrefixCache cache(Keys keys, Duration staleness);
 

@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 final class CacheFeed {
   private static final System.Logger LOG = LastingLog.of(PrefixCache.class);
 
+  /** Some probes compare all keys anyway, because older releases of etcd can omit a deletion. */
+  private static final int PROBES_PER_COMPARISON = 120;
+
   /** A cache is confirmed up to two intervals late, and one probe may fail. */
   private static final int PROBES_PER_STALENESS = 4;
 
@@ -77,6 +80,7 @@ final class CacheFeed {
   private @Nullable CacheProbe awaited;
   // The cache's revision at the last probe if that probe found changed keys; otherwise -1.
   private long behindAt = -1;
+  private long probes;
   private final Backoff backoff = Backoff.forOutage();
   // True from the warning that the cache is out of touch until it is in touch again.
   private boolean warned;
@@ -355,7 +359,8 @@ final class CacheFeed {
 
   private void probe() {
     reportContact();
-    boolean overdue = System.nanoTime() - confirmedNanos >= stalenessNanos / 2;
+    boolean late = System.nanoTime() - confirmedNanos >= stalenessNanos / 2;
+    boolean overdue = ++probes % PROBES_PER_COMPARISON == 0 || behindAt >= 0 || late;
     try {
       CacheProbe now =
           overdue

@@ -22,6 +22,7 @@ import io.metastore.api.WatchOptions;
 import io.metastore.api.WatchOutcome;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.host.Arguments;
+import io.metastore.api.host.Callbacks;
 import io.metastore.api.host.LastingLog;
 import java.time.Duration;
 import java.util.Collections;
@@ -250,13 +251,14 @@ record CodedKeys<T>(RecipeHost store, String prefix, Codec<T> codec) implements 
 
     /** One failure must not cost the listener the other events of the same change. */
     private void tellOrLog(TypedListener<T> listener, WatchEvent event) {
-      try {
-        tell(listener, event);
-      } catch (Exception e) {
-        // Checked exceptions too: listeners in other languages throw them.
-        LastingLog.of(TypedCache.class)
-            .log(System.Logger.Level.WARNING, "a listener failed; the cache continues", e);
-      }
+      Callbacks.run(
+          () -> tell(listener, event),
+          failure ->
+              LastingLog.of(TypedCache.class)
+                  .log(
+                      System.Logger.Level.WARNING,
+                      "a listener failed; the cache continues",
+                      failure));
     }
 
     @Override

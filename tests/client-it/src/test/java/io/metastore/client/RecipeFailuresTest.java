@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -289,6 +290,19 @@ final class RecipeFailuresTest {
   void cacheListsAgainIfItsWatchIsSilent() throws Exception {
     real.put("/c/a", "1");
     script.next("watch", call -> silentWatch(() -> 0));
+    try (PrefixCache cache = store.cache(Keys.prefix("/c/"), SHORT)) {
+      RecordedChanges changes = RecordedChanges.of(cache, "/c/");
+      assertEquals("listed a=1", changes.nextChange());
+      real.delete("/c/a");
+      assertEquals("listed a(1) deleted", changes.nextChange());
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void cacheListsAgainIfItsWatchReportsProgressButOmitsADeletion() throws Exception {
+    real.put("/c/a", "1");
+    script.next("watch", call -> real.watch(Keys.one("/never")));
     try (PrefixCache cache = store.cache(Keys.prefix("/c/"), SHORT)) {
       RecordedChanges changes = RecordedChanges.of(cache, "/c/");
       assertEquals("listed a=1", changes.nextChange());

@@ -425,6 +425,21 @@ abstract class TransactionContract extends LimitsContract {
   }
 
   @Test
+  void interruptOfATypedListenerDoesNotReachItsNextChange() throws Exception {
+    TypedKeys<Long> numbers = numbers();
+    BlockingQueue<Boolean> interrupted = new LinkedBlockingQueue<>();
+    try (TypedCache<Long> cache = numbers.cache()) {
+      cache.addListener(
+          change -> {
+            interrupted.add(Thread.currentThread().isInterrupted());
+            Thread.currentThread().interrupt();
+          });
+      store.transactWithoutResult(tx -> List.of("a", "b").forEach(id -> tx.put(numbers, id, 1L)));
+      assertEquals(List.of(false, false), List.of(interrupted.take(), interrupted.take()));
+    }
+  }
+
+  @Test
   void undecodableValueNamesItsKeyAndStopsNeitherCacheNorWatch() throws Exception {
     TypedKeys<Long> numbers = numbers();
     BlockingQueue<String> watched = new LinkedBlockingQueue<>();

@@ -308,6 +308,7 @@ final class TypedWatch implements Watch {
       if (!events.isEmpty()) {
         // In older releases of etcd, progress may have overtaken these events.
         revision = Math.min(revision, events.getFirst().revision() - 1);
+        received = Math.min(received, events.getFirst().revision() - 1);
       }
       arrivedBytes += bytes;
       if (!response.getFragment()) {

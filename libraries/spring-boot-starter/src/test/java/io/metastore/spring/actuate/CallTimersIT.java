@@ -51,7 +51,8 @@ final class CallTimersIT {
         meters.get("metastore.calls").timers().stream()
             .collect(
                 Collectors.toMap(
-                    timer -> timer.getId().getTag("operation") + " " + timer.getId().getTag("outcome"),
+                    timer ->
+                        timer.getId().getTag("operation") + " " + timer.getId().getTag("outcome"),
                     Timer::count)));
     assertEquals(5, meters.get("metastore.transaction.runs").counter().count());
     assertEquals(1, meters.get("metastore.transaction.conflicts").counter().count());

@@ -57,8 +57,7 @@ class ShopProperties {
   @Name("default")
   private volatile @Nullable String fallback;
 
-  @Min(1)
-  private volatile int maxSize = 1;
+  @Min(1) private volatile int maxSize = 1;
 
   @PostConstruct
   void derive() {

@@ -360,7 +360,8 @@ final class CacheFeed {
   private void probe() {
     reportContact();
     boolean late = System.nanoTime() - confirmedNanos >= stalenessNanos / 2;
-    boolean overdue = ++probes % PROBES_PER_COMPARISON == 0 || behindAt >= 0 || late;
+    boolean stuck = behindAt == contents.mark().revision();
+    boolean overdue = ++probes % PROBES_PER_COMPARISON == 0 || stuck || late;
     try {
       CacheProbe now =
           overdue

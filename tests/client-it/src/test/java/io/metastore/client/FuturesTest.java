@@ -16,6 +16,7 @@ import io.metastore.api.Range;
 import io.metastore.api.Txn;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.host.RecipeSlot;
 import io.metastore.api.recipe.RecipeStore;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
@@ -157,9 +158,11 @@ final class FuturesTest {
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
     InvocationHandler hanging =
         (store, method, arguments) ->
-            method.getName().equals("async")
-                ? InvocationHandler.invokeDefault(store, method, arguments)
-                : answer.join();
+            switch (method.getName()) {
+              case "async" -> InvocationHandler.invokeDefault(store, method, arguments);
+              case "recipeSlot" -> new RecipeSlot(time -> new CompletableFuture<>());
+              default -> answer.join();
+            };
     Class<?>[] type = {RecipeStore.class};
     AsyncMetastore async =
         ((Metastore) Proxy.newProxyInstance(Metastore.class.getClassLoader(), type, hanging))

@@ -107,7 +107,8 @@ final class BeanRefresh implements SmartInitializingSingleton {
     } catch (RuntimeException e) {
       made.values().forEach(BeanInstance::release);
       tried.stream().filter(this::hasStaticState).forEach(name -> quietly(() -> discard(name)));
-      throw BindFailures.refusal("The bean " + tried.getLast(), e, input);
+      String subject = tried.isEmpty() ? "The configuration" : "The bean " + tried.getLast();
+      throw BindFailures.refusal(subject, e, input);
     }
     return () -> {
       made.keySet().forEach(name -> warnOfHolders(name, made));

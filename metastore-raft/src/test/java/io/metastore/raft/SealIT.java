@@ -270,19 +270,20 @@ final class SealIT {
   }
 
   @Test
-  void anOutageFailsAStopButKeepsNoClusterDown() throws Exception {
+  void anOutageKeepsNoClusterDownAndAStopOutlastsIt() throws Throwable {
     found(3);
     Path away = Files.move(archive, temp.resolve("away"));
     put("a", "kept");
     Await.until("the report", () -> all.names().stream().anyMatch(this::reportsAnObstacle));
-    assertThrows(ExecutionException.class, () -> all.stop(all.names()));
+    all.crash(all.names());
 
     all.start("a", "b", "c");
 
     put("a", "later");
     assertAllHave("kept");
-    // The last stop needs the archive.
-    Files.move(away, archive);
+    assertStopOutlasts(25, () -> Files.move(away, archive));
+    all.start("d", "e", "f");
+    assertAllHave("later");
   }
 
   @Test

@@ -139,7 +139,7 @@ public final class Autopilot {
           "departures", own.options().tuning().electionTimeout().dividedBy(2), departures::look);
     }
     if (sealer != null) {
-      scope.forkEvery("sealer", LOOK_INTERVAL, () -> keepSeal(restart));
+      scope.forkEvery("sealer", LOOK_INTERVAL, () -> keepSeal(sealer, restart));
     }
     scope.forkEvery("report", LOOK_INTERVAL, this::reportIfDue);
     scope.forkEvery("tick", LOOK_INTERVAL, this::tick);
@@ -174,9 +174,10 @@ public final class Autopilot {
     return sealer == null ? "" : sealer.obstacle();
   }
 
-  private void keepSeal(Consumer<Throwable> restart) throws InterruptedException {
+  private void keepSeal(Sealer sealer, Consumer<Throwable> restart) throws InterruptedException {
+    sealer.observe();
     Optional<Steering.Observed> seen = steering.current();
-    if (sealer != null && seen.isPresent() && !sealer.look(seen.get())) {
+    if (seen.isPresent() && !sealer.look(seen.get())) {
       String reason = " starts again, because a recovery has replaced its cluster";
       restart.accept(new MisplacedException("instance " + own.name() + reason, NextStep.START));
     }

@@ -75,6 +75,11 @@ final class EpochFiles implements EpochRules.Archive {
         folder, CALL_MAX, () -> file.create(content) || Arrays.equals(read(file), content));
   }
 
+  /** Returns true once the target has refused to create a file twice. */
+  boolean isExclusive() {
+    return exclusive;
+  }
+
   /** Throws unless the target refuses to create a file twice. Some servers ignore the condition. */
   void requireExclusive() throws IOException {
     Location trial = folder.resolve("trial");

@@ -54,6 +54,15 @@ record EpochRules(Archive archive, long cluster) {
     void commit(Seal expected, Seal next) throws IOException, InterruptedException;
   }
 
+  /** Failure to seal a cluster that another one has replaced. */
+  static final class ReplacedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    ReplacedException() {
+      super("another cluster has replaced this one");
+    }
+  }
+
   /** End of a cluster's log in the archive, and the clusters that it descends from. */
   record Data(long cluster, long index, long timeMillis, List<Long> ancestors) {}
 
@@ -154,7 +163,7 @@ record EpochRules(Archive archive, long cluster) {
     Seal seal = leader.seal();
     Epoch last = lastFor(seal);
     if (isReplaced(last, cluster)) {
-      throw new IOException("another cluster has replaced this one");
+      throw new ReplacedException();
     }
     if (!isExpendable(last, cluster)) {
       last = create(following(leader, last, leader.lastWrite()));

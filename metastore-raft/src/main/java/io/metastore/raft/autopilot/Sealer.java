@@ -37,9 +37,7 @@ final class Sealer implements EpochRules.Leader {
   private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
   private static final Duration COMMIT_MAX = Duration.ofSeconds(5);
 
-  /**
-   * A stop gives up after so many attempts if it cannot seal, or a restore would take other data.
-   */
+  /** A stop gives up after so many attempts if further ones would save no write. */
   private static final int FAILURES_MAX = 10;
 
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
@@ -62,6 +60,8 @@ final class Sealer implements EpochRules.Leader {
   private long openedNanos;
   // The last moment without a stop.
   private long calmNanos;
+  // While this is true, no write was made since this member's start.
+  private boolean sealedSinceStart = true;
   private int failures;
   private @Nullable Epoch sealed;
 
@@ -92,6 +92,11 @@ final class Sealer implements EpochRules.Leader {
   boolean hasToldAll() {
     Release now = release;
     return now == null || told.containsAll(now.members());
+  }
+
+  /** Notices the end of a seal, also on a follower. The task calls this before each look. */
+  void observe() {
+    sealedSinceStart &= own.views().state().isSealed();
   }
 
   /** Takes the step that is due. Returns false if another cluster has replaced this one. */
@@ -170,8 +175,13 @@ final class Sealer implements EpochRules.Leader {
     } catch (IOException e) {
       archiver.retrySnapshot();
       TaskScope.pause(PAUSE_AFTER_FAILURE.toNanos());
-      // Failed uploads do not count, because the next one may save the writes.
-      failures = sealed == null || !archiver.unchosenSeries().isEmpty() ? failures + 1 : 0;
+      // An outage of the archive does not count, because the next attempt may save the writes.
+      boolean inVain =
+          e instanceof EpochRules.ReplacedException
+              || (sealed == null && sealedSinceStart)
+              || (!archive.epochs().isExclusive() && archiver.isCopying())
+              || !archiver.unchosenSeries().isEmpty();
+      failures = inVain ? failures + 1 : 0;
       return late || failures >= FAILURES_MAX ? FileErrors.describe(e) : null;
     }
   }

@@ -126,16 +126,10 @@ final class MatrixIT {
   @Test
   void rocksDbOfKafkaStreamsIsNamedAndTheRemedyWorks() throws Exception {
     assertSays(
-        java(
-            "-Dorg.slf4j.simpleLogger.log.io.metastore.embedded.shaded.raft.RaftNode=debug",
-            "-cp",
-            path(jars("kafka-streams", ".*")),
-            KAFKA,
-            "rocksdb",
-            "memory"),
+        java("-cp", path(jars("kafka-streams", ".*")), KAFKA, "rocksdb", "memory"),
         "refused: .*the program's RocksDB .*/rocksdbjni-10.*engine memory.*",
         // SLF4J 1.7 has no keys of its own.
-        ".* DEBUG .* member started name=.* storage=memory.*",
+        ".* INFO .* member started name=.* storage=memory.*",
         MEMORY,
         HOST);
   }
